@@ -58,7 +58,8 @@ static const char *no_leader_help(const zk_health_t *health)
     for (int32_t i = 0; i < health->count; i++)
         if (!health->members[i].is_running && !health->members[i].member->is_observer)
             return "Start the servers that are down. If they are running, check that they can reach each other on the "
-                   "ports in their server lines.";
+                   "ports in their server lines. If a majority is permanently lost, see "
+                   "`zktool force-new-ensemble --help`.";
     return "All voters are running. Check that they can reach each other on the ports in their server lines.";
 }
 
@@ -210,6 +211,11 @@ static void check_member(zk_health_t *health, const zk_health_member_t *item)
                 ? "Members report through the leader. Run `zkserver health` on a member that serves."
                 : "This is expected while it, the leader or the queried server runs ZooKeeper or an older release.",
             "the connections, disk, certificates and settings of %s were not checked", name);
+    if (item->member->is_observer && item->report == NULL && item->mode != NULL && strcmp(item->mode, "leader") == 0)
+        add(health, ZK_HEALTH_CRITICAL,
+            "Two ensembles may be accepting writes. If it lost its vote through `zktool force-new-ensemble`, stop it "
+            "and its followers now, and copy their data. Otherwise compare the server lists.",
+            "%s leads another ensemble: it has no vote in this one", name);
     if (item->mode != NULL && item->is_drained)
         add(health, ZK_HEALTH_WARNING, "When its maintenance is over, restart it or run `zkserver undrain`.",
             "%s is drained and accepts no clients", name);

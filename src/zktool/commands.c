@@ -303,6 +303,29 @@ static const command_t certs_check = {
      .examples = "zktool certs check conf/zoo.cfg\n"},
     .run = zk_tool_certs_check};
 
+/* ---- ensembles without a quorum ---- */
+
+static const command_t force_new_ensemble = {
+    {.name = "force-new-ensemble",
+     .arguments = "CONFIG",
+     .purpose = "make the surviving member the only voter",
+     .details = "Use it only if a majority of the voters is permanently lost: writes that this member lacks are lost "
+                "too. The server must be stopped, and no other member may be reachable. The command shows where the "
+                "data ends, and asks for confirmation. It keeps the logs, the snapshots and a copy of CONFIG.\n",
+     .options = {ZK_OPTIONS({"--yes", NULL, "do not ask; required unless standard input is a terminal", 0},
+                            ABOVE_OPTION)},
+     .examples = "zktool force-new-ensemble conf/zoo.cfg\n"},
+    .run = zk_tool_force_new_ensemble};
+
+static const command_t readdress = {
+    {.name = "readdress",
+     .arguments = "CONFIG ID=HOST...",
+     .purpose = "change the hosts in a stopped member's server list",
+     .details = "Run it with the same arguments on every member. Ids, roles, ports and data do not change. The "
+                "previous file is kept.\n",
+     .examples = "zktool readdress conf/zoo.cfg 1=new1 2=new2 3=new3\n"},
+    .run = zk_tool_readdress};
+
 /* ---- users ---- */
 
 static const command_t add_user = {
@@ -337,7 +360,7 @@ static const command_t version = {{.name = "version",
 static const command_t *const commands[] = {
     &history, &get, &ls, &export, &diff, &undelete,
     &backup, &restore_backup, &restore_at, &restore_subtree, &restore_damaged, &restore, &recover, &import,
-    &check, &txnlog, &snapshot, &summary, &compare, &cleanup,
+    &check, &txnlog, &snapshot, &summary, &compare, &cleanup, &force_new_ensemble, &readdress,
     &certs_create, &certs_check, &add_user, &help, &version, NULL};
 
 static const zk_syntax_t *syntax_of(int index)
@@ -356,6 +379,7 @@ static const zk_syntax_t own_syntax = {
 
 static const zk_command_group_t groups[] = {
     {"Check and restore", "check,recover,undelete,restore-subtree,restore-at,restore-damaged,import", false},
+    {"Repair an ensemble", "force-new-ensemble,readdress", false},
     {"Read the history", "history,get,ls,diff,export", false},
     {"Certificates and users", "certs create,certs check,add-user", false},
     {"Logs and snapshots", "txnlog,snapshot,summary,compare,cleanup", false},

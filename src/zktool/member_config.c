@@ -1,0 +1,90 @@
+/* member_config.c -- reads and rewrites the server list in the files of a stopped member. */
+#include "zktool/member_config.h"
+
+#include <string.h>
+#include <apr_strings.h>
+
+#include "base/decode.h"
+#include "base/file.h"
+#include "config/entries.h"
+#include "zktool/configured.h"
+
+apr_status_t zk_member_config_read(const zk_config_t **config, const char *path, apr_pool_t *pool, zk_note_t *note)
+{
+    zk_tool_config_t found = {.server = NULL};
+    apr_status_t rv = zk_tool_read_config(&found, path, pool, note);
+
+    *config = found.server;
+    if (rv == APR_SUCCESS && (found.server->servers == NULL || found.server->servers->count == 0))
+        return zk_note(note, ZK_E_CONFIG, "'%s' has no valid server list; see 'zkserver --check'", path);
+    return rv;
+}
+
+apr_status_t zk_member_config_lock(zk_store_t **store, const zk_config_t *config, apr_pool_t *pool, zk_note_t *note)
+{
+    const zk_store_options_t options = {.data_dir = config->data_dir,
+                                        .log_dir = config->data_log_dir,
+                                        .record_bytes_max = INT64_C(1) << 30,
+                                        .force_sync = true,
+                                        .others_vote = config->servers->voters_count > 1};
+    apr_status_t rv = zk_store_open(store, &options, pool, note);
+
+    return rv == ZK_E_LOCKED ? zk_note_prefix(note, rv, "this command requires a stopped server") : rv;
+}
+
+static apr_status_t save_copy(const zk_tool_t *tool, const char *path, zk_str_t content, zk_note_t *note)
+{
+    const char *copy = path;
+    apr_status_t rv;
+
+    for (int i = 1; zk_tool_is_file(copy, tool->pool); i++)
+        copy = apr_psprintf(tool->pool, "%s.old-%d", path, i);
+    rv = zk_file_write_like(copy, content, path, 0, tool->pool, note);
+    if (rv == APR_SUCCESS)
+        fprintf(tool->out, "Saved the previous configuration as %s\n", copy);
+    return rv;
+}
+
+apr_status_t zk_member_config_edit(const zk_tool_t *tool, const char *path, bool (*is_replaced)(const char *key),
+                                   const char *lines, zk_note_t *note)
+{
+    zk_buffer_t out = ZK_BUFFER_INIT;
+    const char *text;
+    char *whole = NULL;
+    size_t size = 0;
+    apr_status_t rv = zk_config_read_whole(path, &whole, &size, tool->pool, note);
+
+    if (rv == APR_SUCCESS)
+        rv = save_copy(tool, path, zk_str_n(whole, size), note);
+    if (rv != APR_SUCCESS)
+        return rv;
+    text = whole;
+    zk_decode_text(&text, &size, tool->pool);
+    for (size_t length; size > 0; text += length, size -= length) {
+        apr_array_header_t *entries;
+
+        length = zk_properties_line_size(text, size);
+        if (zk_config_parse(&entries, text, length, NULL, tool->pool, NULL) == APR_SUCCESS && entries->nelts > 0 &&
+            is_replaced(APR_ARRAY_IDX(entries, 0, zk_property_t).key)) {
+            zk_buffer_printf(&out, "%s", lines); /* in place, because `join` owns a block of the file */
+            lines = "";
+        } else {
+            zk_buffer_append(&out, text, length);
+        }
+    }
+    if (*lines != '\0')
+        zk_buffer_printf(&out, "\n%s", lines);
+    rv = zk_config_replace_file(path, (const char *)zk_buffer_bytes(&out), zk_buffer_size(&out), tool->pool, note);
+    zk_buffer_free(&out);
+    return rv;
+}
+
+const char *zk_member_config_lines(const zk_server_list_t *list, apr_pool_t *pool)
+{
+    char *text = apr_pstrmemdup(pool, list->text.data, zk_str_size(list->text));
+    char *version = strstr(text, "\nversion="); /* the last line */
+
+    if (version != NULL)
+        version[1] = '\0';
+    return text;
+}

@@ -1,0 +1,142 @@
+"""Tests the commands for an ensemble without a quorum: `zktool force-new-ensemble` and `zktool readdress`."""
+
+import shutil
+from pathlib import Path
+
+import pytest
+
+from harness.client import Client
+from harness.ensemble import Ensemble
+from harness.network import Hosts
+from harness.processes import run
+from harness.screen import Terminal
+from harness.waiting import wait_for
+
+pytestmark = pytest.mark.apart('the commands rewrite zoo.cfg')
+EITHER_LIST = pytest.mark.parametrize('reconfig', ['true', 'false'])
+
+
+def force(build, member, *words, code=0):
+    return run(*member.prefix, build.tool, 'force-new-ensemble', member.config_path, *words, code=code, merged=True).stdout
+
+
+def files_of(member):
+    patterns = 'zoo.cfg*', 'log.*', 'snapshot.*', '*Epoch'
+    return {path.name: path.read_bytes() for pattern in patterns for path in Path(member.home).rglob(pattern)}
+
+
+def start_with_data(ensemble, sid=1):
+    Client(ensemble.start()[sid]).create('/kept', b'x')
+    ensemble[sid].stop()
+    return ensemble
+
+
+def start_again(ensemble, sids=None):
+    for member in ensemble.listed(sids):
+        member.launch(keep_config=True)
+    return ensemble.settle(sids)
+
+
+@EITHER_LIST
+def test_the_survivor_continues_above_the_zxids_that_it_missed(build, reconfig):
+    one, two, three = ensemble = start_with_data(Ensemble([build.server] * 3, cfg={'reconfigEnabled': reconfig}))
+    ensemble.kill_all()
+    Client(start_again(ensemble, [2, 3])[2]).create('/missed', b'')
+    seen, before = two.zxid(), files_of(one)
+    ensemble.kill_all()
+    assert 'later writes will be lost' in force(build, one, '--yes')
+    after = files_of(one)
+    assert {name for name in before if after[name] != before[name]} == {'zoo.cfg', 'acceptedEpoch'}
+    assert after['zoo.cfg.old-1'] == before['zoo.cfg']
+    assert 'already the only voter' in force(build, one, '--yes', code=1)
+    client = Client(one.start(keep_config=True))
+    client.create('/new', b'y')
+    assert one.zxid() >> 32 > seen >> 32 and client.get('/zookeeper/config').count(b':observer') == 2
+
+    if reconfig == 'false':  # the old members keep their list, so the manual has them start empty
+        for member in two, three:
+            member.launch(keep_config=True)
+            wait_for(lambda member=member: 'another server list' in Path(member.log_path).read_text(), 'a warning')
+        wait_for(lambda: any('no leader is elected' in Path(old.log_path).read_text() for old in (two, three)), 'a blocked election')
+        assert ensemble.roles() == {1: 'leader', 2: None, 3: None}
+        ensemble.kill_all()
+        shutil.copy(one.config_path + '.old-1', one.config_path)
+        for member in two, three:
+            shutil.rmtree(member.data_dir + '/version-2')
+        one.launch(keep_config=True)
+        two.launch(keep_config=True)
+        wait_for(lambda: 'it has no vote until' in Path(two.log_path).read_text(), 'contact with the survivor')
+        three.launch(keep_config=True)
+    else:
+        assert [member.start(keep_config=True).role() for member in (two, three)] == ['observer'] * 2
+    for member in ensemble.settle():
+        client = Client(member)
+        assert (client.get('/kept'), client.get('/new')) == (b'x', b'y') and not client.exists('/missed')
+
+
+def test_an_observer_can_be_the_survivor(build):
+    ensemble = start_with_data(Ensemble([build.server] * 3, observers=[3], cfg={'group.1': '1:2'}), 3)
+    ensemble.kill_all()
+    assert 'groups and weights' in force(build, ensemble[3], '--yes', '--above', hex(2000000 << 32))
+    assert Client(ensemble[3].start(keep_config=True)).get('/kept') == b'x'
+    assert ensemble[3].zxid() >> 32 > 2000000
+
+
+def test_nothing_changes_without_consent_or_while_a_member_is_reachable(build):
+    one, two, _ = ensemble = start_with_data(Ensemble([build.server] * 3))
+    before = files_of(one)
+    assert 'requires a stopped server' in force(build, two, '--yes', code=1)
+    assert 'another member is reachable' in force(build, one, '--yes', code=1)
+    ensemble.kill_all()
+    assert 'Nothing was changed' in force(build, one, code=1)
+    terminal = Terminal(build.tool, 'force-new-ensemble', one.config_path)
+    terminal.wait_for_output('(yes/no) ')
+    start_again(ensemble, [2, 3])
+    terminal.type('yes\n')
+    assert terminal.wait_for_exit() == 1 and b'another member is reachable' in terminal.output
+    assert files_of(one) == before
+    ensemble.kill_all()
+    for log in Path(one.home).rglob('log.*'):
+        log.unlink()
+    assert 'zktool recover' in force(build, one, '--yes', code=1)
+
+
+@pytest.mark.root
+def test_health_reports_an_ensemble_that_the_old_members_formed_during_a_partition(build):
+    one, _, _ = ensemble = Ensemble([build.server] * 3, network=Hosts(3),
+                                    cfg={'reconfigEnabled': 'true', '4lw.commands.whitelist': 'srvr'})
+    for member in ensemble:
+        member.port = 2181
+    start_with_data(ensemble)
+    for sid in 2, 3:
+        ensemble.network.drop(sid, f'ip saddr {one.host} tcp dport != 2181')
+    assert 'port 2181' in force(build, one, '--yes', code=1)
+    ensemble.kill_all()
+    ensemble.network.heal()
+    force(build, one, '--yes')
+    ensemble.network.cut_only(1, [2, 3])
+    leader = start_again(ensemble, [2, 3]).leader()
+    one.start(keep_config=True)
+    ensemble.network.heal()
+    report = run(*one.prefix, build.server, 'health', one.config_path, code=1).stdout
+    assert f'critical: server {leader.sid} leads another ensemble' in report
+
+
+@EITHER_LIST
+def test_readdress_moves_a_stopped_ensemble(build, reconfig):
+    def readdress(member, *changes, code=0):
+        return run(build.tool, 'readdress', member.config_path, *changes, code=code, merged=True).stdout
+
+    one, two, _ = ensemble = start_with_data(Ensemble([build.server] * 3, cfg={'reconfigEnabled': reconfig}))
+    assert 'requires a stopped server' in readdress(two, '1=localhost', code=1)
+    before = files_of(one)
+    for wrong in '4=localhost', 'localhost', '2=', '2=localhost:2888', '1=localhost':
+        readdress(one, '1=localhost', wrong, code=2)
+    assert files_of(one) == before
+    ensemble.kill_all()
+    for member in ensemble:
+        readdress(member, '1=localhost', '2=localhost', '3=localhost')
+    assert set(before.values()) < set(files_of(one).values())
+    for member in start_again(ensemble):
+        client = Client(member)
+        assert client.get('/kept') == b'x' and client.get('/zookeeper/config').count(b'=localhost:') == 3
