@@ -56,8 +56,8 @@ def value(box, port, path):
 # ---- the four answers to which the README leads
 
 
-@scene('recovery.md')
-def recovery(reader, box):
+@scene('rehearsal.md')
+def rehearsal(reader, box):
     reader.read_to('zkserver pseudo-cluster stop &&')
     box.run('zkcli -q -server localhost:2193 stat /late')
 
@@ -65,10 +65,10 @@ def recovery(reader, box):
     assert list(box.path('pseudo-cluster').glob('*/data/version-2')) == []
     assert reader.type('zkcli -q -server localhost:2191 ls /').split() == ['early', 'zookeeper']
 
-    reader.read_to('zktool history')
+    reader.read_to('zktool undelete')
     box.repeat("zktool history /shop pseudo-cluster/1/zoo.cfg | grep 'delete /shop '")  # a follower's log may lag
     assert 'shop' not in box.run('zkcli -q -server localhost:2191 ls /')
-    reader.answer('zktool restore-subtree', '(yes/no) ', 'yes')
+    reader.answer('zktool undelete', '(yes/no) ', 'yes')
     box.run('zkcli -q -server localhost:2192 create /after written')
     for port in (2191, 2192, 2193):
         assert [value(box, port, path) for path in ('/shop/config/limit', '/after')] == ['100', 'written']
@@ -80,7 +80,9 @@ def recovery(reader, box):
     box.run('zkServer.sh start pseudo-cluster/2/zoo.cfg && zkServer.sh pseudo-cluster start')
     assert value(box, 2193, '/after') == 'written'
 
-    box.run('zkServer.sh pseudo-cluster stop')
+
+@scene('recovery.md')
+def recovery(reader, box):
     damage_a_log(box)
     reader.type('zkserver start /srv/zk', code=1)
     reader.read_to('zktool restore-damaged')

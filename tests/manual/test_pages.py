@@ -10,7 +10,7 @@ from manual.pages import NAMES, ROOT, Page, is_instance
 from manual.scenes import SCENES
 
 PAGES = {name: Page(name) for name in NAMES}
-ANSWERS = {'a subtree was deleted': 'docs/recovery.md#a-subtree-was-deleted',
+ANSWERS = {'a subtree was deleted': 'docs/deleted-subtree.md',
            'all disks are lost': 'docs/recovery.md#all-disks-are-lost',
            'upgrade without downtime': 'docs/upgrade.md',
            'can a read be stale': 'docs/guarantees.md#can-a-read-be-stale'}
@@ -44,8 +44,9 @@ def test_the_readme_links_to_an_answer_whose_commands_are_all_run(question):
     link = ANSWERS[question]
     assert re.search(r'^\|.*%s \|.*\(%s\)' % (question, re.escape(link)), PAGES['README.md'].text, re.M)
     page = PAGES[link.partition('#')[0]]
-    assert page.commands and page.name in SCENES
-    assert [command for command in page.commands for mark in MARKS if mark.fits(page, command)] == []
+    runners = {mark.why.partition('::')[0] for command in page.commands for mark in MARKS if mark.fits(page, command)}
+    assert page.commands and (page.name in SCENES or runners)
+    assert runners <= {'tests/packages/test_runbooks.py'}  # which also types them unchanged
 
 
 def test_the_index_lists_every_page():

@@ -48,7 +48,7 @@ def test_the_site_builds_unless_a_link_is_broken(folder, site):
     assert done.returncode == 1 and 'no-page.md' in done.stdout and '#no-heading' in done.stdout
 
     index = json.loads((site / 'search/search_index.json').read_text())
-    assert 'recovery.html#a-subtree-was-deleted' in {entry['location'] for entry in index['docs']}
+    assert 'recovery.html#all-disks-are-lost' in {entry['location'] for entry in index['docs']}
     assert [page.name for page in site.glob('**/*.html') if '```' in page.read_text()] == []
 
 

@@ -161,12 +161,15 @@ class Machine:
     def install(self):
         self.run('dpkg -i /var/cache/*.deb', seconds=SLOW)
 
-    def lend_rpm(self):
-        """Copies the host's rpm, with the libraries that this system lacks."""
-        program = shutil.which('rpm')
+    def lend(self, command):
+        """Copies a COMMAND of the host, with the libraries that this system lacks."""
+        program = shutil.which(command)
         for name in [program, *re.findall(r'=> (\S+)', processes.run('ldd', program).stdout)]:
             if not self.path(name).exists():
                 shutil.copy(name, self.path(name))
+
+    def lend_rpm(self):
+        self.lend('rpm')
         shutil.copytree('/usr/lib/rpm', self.path('/usr/lib/rpm'), symlinks=True)
 
     # ---- units

@@ -18,7 +18,7 @@ from packages.machine import SLOW, Machine, clean_root
 ADDRESSES = {'zk1': '10.0.0.1', 'zk2': '10.0.0.2', 'zk3': '10.0.0.3'}
 HOSTS = '127.0.0.1 localhost\n' + ''.join(f'{address} {name}\n' for name, address in ADDRESSES.items())
 ADMIN_PROGRAMS = 'cat', 'curl', 'grep', 'mv', 'sed'
-PASSWORD_PROMPT = re.compile(rb'[Pp]assword[^\n]*: $')
+PROMPT = re.compile(rb'([Pp]assword[^\n]*:|\(yes/no\)) $')
 
 
 def write_program(path, text):
@@ -63,6 +63,15 @@ class MachineRoom:
         run('ip', 'link', 'set', f'v{self._boots}', 'master', 'br0', 'up')
         run('nsenter', '-t', machine.init, '-n', 'sh', '-ec', f'ip addr add {ADDRESSES[name]}/24 dev eth0; ip link set eth0 up')
 
+    def move(self, prefix):
+        """Gives each machine zkN the address 10.0.0.1N and the name PREFIX + N, in place of its old ones."""
+        hosts = HOSTS.replace('10.0.0.', '10.0.0.1').replace('zk', prefix)
+        (self._folder / 'hosts').write_text(hosts)
+        for name, machine in self.machines.items():
+            machine.write('/etc/hosts', hosts)
+            write_program(self._folder / (prefix + name[-1]), f'exec {shlex.join(machine.shell())} "$1"')
+            run('nsenter', '-t', machine.init, '-n', 'sh', '-ec', f'ip -4 addr flush eth0; ip addr add 10.0.0.1{name[-1]}/24 dev eth0')
+
     def _shell(self, name, line):
         if name != 'admin':
             return [*self.machines[name].shell(), 'set -eo pipefail; cd; ' + line]
@@ -71,10 +80,11 @@ class MachineRoom:
         return ['unshare', '--mount', '--propagation', 'private', 'bash', '-c', f'set -eo pipefail; mount --bind {self._folder}/hosts '
                 f'/etc/hosts; cd {self.home}; export HOME={self.home} PATH={self._bin}; unset http_proxy\n{self._functions}{line}']
 
-    def run(self, name, line, password=None):
-        """Types LINE at a terminal of NAME, and PASSWORD at each prompt for one. Returns the output."""
+    def run(self, name, line, password=None, code=0):
+        """Types LINE at a terminal of NAME, PASSWORD at each prompt for one, and yes to each question. LINE must exit
+        with CODE, unless that is None. Returns the output."""
         def is_waiting():
-            return terminal.ended or PASSWORD_PROMPT.search(terminal.output[answered:])
+            return terminal.ended or PROMPT.search(terminal.output[answered:])
 
         terminal, answered = Terminal(*self._shell(name, line)), 0
         if '--auth -' in line:  # which has no prompt
@@ -82,19 +92,19 @@ class MachineRoom:
             terminal.type(password + '\n')
         while terminal.wait_for(is_waiting, 'the end of ' + line) and not terminal.ended:
             answered = len(terminal.output)
-            terminal.type(password + '\n')
+            terminal.type('yes\n' if terminal.output.endswith(b'(yes/no) ') else password + '\n')
         output = terminal.output.decode()
-        assert terminal.wait_for_exit() == 0, f'{name}$ {line}\n{output}'
+        assert terminal.wait_for_exit() == code or code is None, f'{name}$ {line}\n{output}'
         return output
 
-    def type(self, commands, password=None, each=None, replace=('', '')):
+    def type(self, commands, password=None, each=None, replace=('', ''), code=0):
         """Types COMMANDS of a page where their prompts say; EACH names the machines for `each$`, by default all. REPLACE is
         the change that the page's text asks for. Returns all output."""
         printed = ''
         for command in commands:
             prompt, _, line = command.text.replace(*replace).partition('$ ')
             for name in (each or self.machines) if prompt == 'each' else [prompt]:
-                output = self.run(name, line, password)
+                output = self.run(name, line, password, code)
                 assert len(pairs(command.output, output)) == len(command.output), f'{name}$ {line}\n{output}'
                 printed += output
         return printed

@@ -126,7 +126,7 @@ def test_the_page_works_as_typed_under_load(debs):
     assert room.type(left.pop('Upgrade')).count('is drained') == 3
     assert not pids(room) & before
     room.type([health])
-    restore = left.pop('Restore after lost disks')
+    restore = sections_of(Page('docs/recovery.md'))['Restore after lost disks']
     assert left == {}
 
     def rolling_restart():
