@@ -13,6 +13,7 @@
 #include "base/budget.h"
 #include "base/moment.h"
 #include "feed/batch.h"
+#include "history/deletion.h"
 #include "replica/clients.h"
 #include "store/datadir.h"
 #include "tree/path.h"
@@ -276,7 +277,7 @@ static int read_moment(past_reading_t *reading, const char *text, zk_moment_t *m
 }
 
 int zk_console_list_past(zk_console_t *console, zk_console_session_t *session, const char *path, const char *at,
-                         zk_subtree_t *put, int64_t *zxid, apr_pool_t *pool, zk_note_t *note)
+                         zk_subtree_t *put, int64_t *zxid, int64_t *intact_zxid, apr_pool_t *pool, zk_note_t *note)
 {
     past_reading_t reading = {.console = console,
                               .session = session,
@@ -286,6 +287,7 @@ int zk_console_list_past(zk_console_t *console, zk_console_session_t *session, c
                               .pool = pool,
                               .note = note};
     zk_moment_t moment = {.is_zxid = false};
+    zk_deletion_t deletion;
     int status = 503;
 
     if (catch_up(&reading))
@@ -300,6 +302,8 @@ int zk_console_list_past(zk_console_t *console, zk_console_session_t *session, c
         *zxid = reading.past->zxid;
         status = list(&reading, put);
     }
+    if (status == 0 && zk_deletion_spans(&deletion, reading.history, reading.path, *zxid, pool))
+        *intact_zxid = deletion.whole.first_zxid - 1;
     zk_map64_free(&reading.hidden);
     zk_identities_release(reading.identities);
     return status;

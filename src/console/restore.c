@@ -21,6 +21,7 @@ typedef struct restoring {
     zk_arena_t *arena; /* of one answer */
     zk_subtree_t put;
     int64_t zxid;
+    int64_t intact_zxid; /* 0 unless `zxid` lies inside a deletion */
 } restoring_t;
 
 static void submit(void *owner, int32_t opcode, zk_str_t body, zk_subtree_done_fn_t *done, void *baton)
@@ -128,6 +129,8 @@ static void answer(restoring_t *restoring, int64_t transactions)
     zk_json_open_object(&json, NULL);
     zk_json_text(&json, "path", restoring->path);
     zk_json_hex(&json, "at", restoring->zxid);
+    if (restoring->intact_zxid > 0)
+        zk_json_hex(&json, "before_deletion", restoring->intact_zxid);
     zk_json_integer(&json, "missing", put->missing);
     zk_json_integer(&json, "other_data", put->other_data);
     zk_json_integer(&json, "other_acl", put->other_acl);
@@ -186,8 +189,8 @@ static void restore(zk_console_t *console, restoring_t *restoring)
     apr_pool_create_unmanaged_ex(&pool, zk_pool_abort, NULL);
     restoring->arena = zk_arena_create();
     status = zk_console_list_past(console, restoring->session, restoring->path,
-                                  zk_http_query(restoring->exchange, "at", 0), &restoring->put, &restoring->zxid, pool,
-                                  &note);
+                                  zk_http_query(restoring->exchange, "at", 0), &restoring->put, &restoring->zxid,
+                                  &restoring->intact_zxid, pool, &note);
     if (status == 0)
         compare_and_write(restoring);
     else

@@ -31,6 +31,7 @@ typedef struct deletion_search {
     zk_str_t path;
     int64_t until;
     bool wants_next; /* read beyond `until`, to the next delete */
+    bool is_abandoned;
     apr_pool_t *pool;
     zk_past_t *past;
     zk_map64_t sessions;      /* id -> deleter_t */
@@ -122,6 +123,18 @@ static void take_change(void *baton, const zk_change_t *change)
 
 /* ---- reading ---- */
 
+/* A server, which sets may_go_on, has little memory for a search. */
+static bool may_go_on(deletion_search_t *search)
+{
+    enum { SERVER_RUNS_MAX = 10000 };
+    const zk_history_t *history = search->history;
+
+    if (history->may_go_on != NULL)
+        search->is_abandoned |= !history->may_go_on(history->progress_baton, search->past->tree) ||
+                                (uint32_t)search->runs->nelts + zk_map64_count(&search->sessions) > SERVER_RUNS_MAX;
+    return !search->is_abandoned;
+}
+
 static apr_status_t read_logs(deletion_search_t *search, zk_note_t *note)
 {
     const zk_txnlog_item_t *item = NULL;
@@ -133,6 +146,8 @@ static apr_status_t read_logs(deletion_search_t *search, zk_note_t *note)
     while (search->next == NULL && (rv = zk_history_next(reader, &item, note)) == APR_SUCCESS && item != NULL) {
         const int64_t time_ms = item->txn.header.time;
 
+        if (!may_go_on(search))
+            break;
         if (item->zxid <= search->until || until_ms == 0)
             until_ms = time_ms;
         if (item->zxid > search->until && (!search->wants_next || time_ms - until_ms >= ZK_DELETION_PAUSE_MS))
@@ -245,7 +260,7 @@ static apr_status_t find(zk_deletion_t *deletion, deletion_search_t *search, apr
     while ((size_t)count < history->snapshots_count && history->snapshots[count].zxid <= search->until)
         count++;
     apr_pool_create(&search->pool, pool);
-    for (int64_t back = 1; !is_final; back *= 2) {
+    for (int64_t back = 1; !is_final && !search->is_abandoned; back *= 2) {
         is_final = count - back <= oldest;
         rv = collect_runs(search, is_final ? oldest : count - back, count, note);
         first = choose(search);

@@ -64,6 +64,19 @@ def test_history_has_what_the_visitor_may_read(alice, owner):
 
 # ---- bringing back
 
+@pytest.mark.builds('native', 'address')
+def test_a_preview_inside_the_deletes_of_a_script_names_their_beginning(ours):
+    server = alone(ours)
+    alice, owner, paths = Visitor(server, 'alice:wonder'), Client(server), ['/app', '/app/a', '/app/b']
+    for path in paths:
+        owner.create(path)
+    for path in reversed(paths):
+        Client(server).delete(path)
+    partial = alice.ask('POST', 'restore', path='/app', at=hex(server.zxid() - 1)).json
+    whole = bring_back(alice, '/app', partial['before_deletion']).json
+    assert (partial['missing'], whole['missing']) == (1, 3) and 'before_deletion' not in whole
+
+
 @pytest.mark.builds('native', 'address', 'thread')
 def test_a_subtree_comes_back_as_the_preview_said(ours):
     server = alone(ours)

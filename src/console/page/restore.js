@@ -83,7 +83,9 @@ async function showPreview(path, at, done, isWanted) {
     }
     const again = h("button", { type: "button", hidden: true, onclick: () => restoreSubtree(path, preview.at, done) }, "Preview again");
     const left = preview.total - preview.changes.length;
-    openForm(title, [summary(preview), h("ol", { class: "past", tabindex: "0", "aria-label": "What would change" }, preview.changes.map(item),
+    const partial = preview.before_deletion ? h("p", { class: "note" }, "That time lies inside a deletion, so some znodes were already gone. ",
+        h("button", { type: "button", onclick: () => restoreSubtree(path, preview.before_deletion, done) }, "Preview the state before it")) : null;
+    openForm(title, [summary(preview), partial, h("ol", { class: "past", tabindex: "0", "aria-label": "What would change" }, preview.changes.map(item),
         left > 0 ? h("li", { class: "empty" }, `and ${number(left)} more`) : null), again], "Restore", async () => {
         try {
             await api.post("restore", { path, at: preview.at, confirm: preview.preview });
