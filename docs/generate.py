@@ -196,7 +196,7 @@ def keys_as_markdown(rows: list[Row]) -> str:
 
 
 def roff(text: str) -> str:
-    text = re.sub(r"\[([^]]+)\]\(([^)]+\.md)\)", r"\1 (\2)", text)
+    text = re.sub(r"\[([^]]+)\]\(([^)#]+\.md)(?:#[^)]*)?\)", r"\1 (\2)", text)
     text = text.replace("\\", "\\e").replace("-", "\\-")
     text = re.sub(r"`([^`]+)`", r"\\fB\1\\fP", text)
     return "\\&" + text if text[:1] in ".'" else text

@@ -55,6 +55,11 @@ def test_the_index_lists_every_page():
     assert '(docs/index.md)' in PAGES['README.md'].text
 
 
+def test_user_pages_rarely_link_to_developer_pages():
+    users = [page for name, page in PAGES.items() if 'developing/' not in name and name != 'docs/index.md']
+    assert sum(page.text.count('developing/') for page in users) <= 40
+
+
 def test_the_architecture_has_a_row_for_every_room():
     rooms = re.findall(r'^zk_room\((\w+)', (ROOT / 'src/CMakeLists.txt').read_text(), re.M)
     rows = re.findall(r'^\| `(\w+)` \|', PAGES['docs/developing/architecture.md'].text, re.M)
