@@ -264,6 +264,18 @@ static bool is_same_list(const zk_server_list_t *a, const zk_server_list_t *b)
     return is_same;
 }
 
+static const char *different_list_help(const zk_health_t *health)
+{
+    int32_t leaders = 0;
+
+    for (int32_t i = 0; i < health->count; i++)
+        leaders += health->members[i].mode != NULL && strcmp(health->members[i].mode, "leader") == 0;
+    if (leaders > 1)
+        return "Two ensembles may be accepting writes, and a restart can discard the writes of one. Stop all members "
+               "that have the outdated list at the same time, and copy their data before you start them again.";
+    return "Use the same server lines on all members, and restart the changed members one at a time.";
+}
+
 static void compare_list(zk_health_t *health, const zk_health_member_t *item)
 {
     zk_server_list_t *list = NULL;
@@ -274,8 +286,8 @@ static void compare_list(zk_health_t *health, const zk_health_member_t *item)
         return;
     if (!is_same_list(health->list, list))
         add(health, zk_quorum_is_same(health->list, list) ? ZK_HEALTH_WARNING : ZK_HEALTH_CRITICAL,
-            "Use the same server lines on all members, and restart the changed members one at a time.",
-            "server %" PRId64 " has a different server list than the queried server", item->member->sid);
+            different_list_help(health), "server %" PRId64 " has a different server list than the queried server",
+            item->member->sid);
     zk_server_list_release(list);
 }
 

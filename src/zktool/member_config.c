@@ -2,12 +2,25 @@
 #include "zktool/member_config.h"
 
 #include <string.h>
+#include <apr_file_io.h>
 #include <apr_strings.h>
 
 #include "base/decode.h"
 #include "base/file.h"
 #include "config/entries.h"
+#include "store/datadir.h"
 #include "zktool/configured.h"
+
+/* A rewrite would replace the link with a file of this user, and leave the old list in the link's target. */
+static apr_status_t check_not_link(const char *path, apr_pool_t *pool, zk_note_t *note)
+{
+    apr_finfo_t info;
+
+    if (apr_stat(&info, path, APR_FINFO_TYPE | APR_FINFO_LINK, pool) != APR_SUCCESS || info.filetype != APR_LNK)
+        return APR_SUCCESS;
+    return zk_note(note, ZK_E_CONFIG, "'%s' is a symbolic link, so nothing was changed; use the path of its target",
+                   path);
+}
 
 apr_status_t zk_member_config_read(const zk_config_t **config, const char *path, apr_pool_t *pool, zk_note_t *note)
 {
@@ -17,7 +30,28 @@ apr_status_t zk_member_config_read(const zk_config_t **config, const char *path,
     *config = found.server;
     if (rv == APR_SUCCESS && (found.server->servers == NULL || found.server->servers->count == 0))
         return zk_note(note, ZK_E_CONFIG, "'%s' has no valid server list; see 'zkserver --check'", path);
+    if (rv == APR_SUCCESS)
+        rv = check_not_link(path, pool, note);
     return rv;
+}
+
+/* The paths of the files that locking the data directories will create. */
+static apr_array_header_t *missing_lock_files(const zk_store_options_t *options, apr_pool_t *pool)
+{
+    apr_array_header_t *paths = apr_array_make(pool, 4, sizeof(const char *));
+    zk_store_t *store;
+
+    zk_store_describe(&store, options, pool);
+    for (int i = 0; i < 4; i++) {
+        const char *path = apr_pstrcat(pool, i < 2 ? zk_store_snapshot_dir(store) : zk_store_log_dir(store), "/",
+                                       i % 2 == 0 ? ZK_STORE_LOCK_NAME : ZK_STORE_OWNER_NAME, NULL);
+        apr_finfo_t info;
+        apr_status_t rv = apr_stat(&info, path, APR_FINFO_TYPE | APR_FINFO_LINK, pool);
+
+        if (APR_STATUS_IS_ENOENT(rv))
+            APR_ARRAY_PUSH(paths, const char *) = path;
+    }
+    return paths;
 }
 
 apr_status_t zk_member_config_lock(zk_store_t **store, const zk_config_t *config, apr_pool_t *pool, zk_note_t *note)
@@ -27,8 +61,13 @@ apr_status_t zk_member_config_lock(zk_store_t **store, const zk_config_t *config
                                         .record_bytes_max = INT64_C(1) << 30,
                                         .force_sync = true,
                                         .others_vote = config->servers->voters_count > 1};
+    const apr_array_header_t *created = missing_lock_files(&options, pool);
     apr_status_t rv = zk_store_open(store, &options, pool, note);
 
+    /* The server can take over these files from another account only if it can read them, whatever the umask is. */
+    for (int i = 0; i < created->nelts; i++)
+        (void)apr_file_perms_set(APR_ARRAY_IDX(created, i, const char *),
+                                 APR_FPROT_UREAD | APR_FPROT_UWRITE | APR_FPROT_GREAD | APR_FPROT_WREAD);
     return rv == ZK_E_LOCKED ? zk_note_prefix(note, rv, "this command requires a stopped server") : rv;
 }
 
@@ -52,8 +91,10 @@ apr_status_t zk_member_config_edit(const zk_tool_t *tool, const char *path, bool
     const char *text;
     char *whole = NULL;
     size_t size = 0;
-    apr_status_t rv = zk_config_read_whole(path, &whole, &size, tool->pool, note);
+    apr_status_t rv = check_not_link(path, tool->pool, note);
 
+    if (rv == APR_SUCCESS)
+        rv = zk_config_read_whole(path, &whole, &size, tool->pool, note);
     if (rv == APR_SUCCESS)
         rv = save_copy(tool, path, zk_str_n(whole, size), note);
     if (rv != APR_SUCCESS)

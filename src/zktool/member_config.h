@@ -6,7 +6,8 @@
 #include "store/store.h"
 #include "zktool/tool.h"
 
-/* Read the zoo.cfg PATH without checking its addresses or certificates.  Fails unless it has a server list. */
+/* Read the zoo.cfg PATH without checking its addresses or certificates.  Fails if it has no server list, or is a
+ * symbolic link. */
 apr_status_t zk_member_config_read(const zk_config_t **config, const char *path, apr_pool_t *pool, zk_note_t *note);
 
 /* Open the data directories, so that no server starts until POOL is destroyed.  ZK_E_LOCKED if one is running. */

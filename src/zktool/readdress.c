@@ -62,6 +62,24 @@ static apr_status_t check_distinct(const zk_member_t *members, int32_t count, zk
     return APR_SUCCESS;
 }
 
+/* The machine may still have its old address, so the operator decides where it listens. */
+static void warn_of_old_host(const zk_tool_t *tool, const zk_config_t *config, const zk_member_t *members)
+{
+    static const char *const keys[] = {"clientPortAddress", "secureClientPortAddress", "admin.serverAddress",
+                                       "metricsProvider.httpHost"};
+    const zk_member_t *old = zk_server_list_find(config->servers, config->server_id);
+
+    for (size_t i = 0; old != NULL && i < sizeof(keys) / sizeof(keys[0]); i++) {
+        const char *to = members[old - config->servers->members].addresses[0].host;
+        const char *value = zk_config_text(config, keys[i]);
+        const char *host = value != NULL ? zk_host_plain(value, tool->pool) : NULL;
+
+        if (host != NULL && strcmp(moved_host(host, old->addresses[0].host, to), host) != 0)
+            fprintf(tool->err, "warning: %s is still %s; the server may not start until you change it to %s\n", keys[i],
+                    value, to);
+    }
+}
+
 static apr_status_t readdress(const zk_tool_t *tool, const zk_config_t *config, const zk_arguments_t *arguments,
                               apr_pool_t *pool, zk_note_t *note)
 {
@@ -78,8 +96,11 @@ static apr_status_t readdress(const zk_tool_t *tool, const zk_config_t *config, 
         rv = check_distinct(members, old->count, note);
     if (rv != APR_SUCCESS)
         return rv;
-    if (zk_member_config_lock(&store, config, pool, note) == ZK_E_LOCKED) /* a new machine may have no data yet */
-        return ZK_E_LOCKED;
+    rv = zk_member_config_lock(&store, config, pool, note);
+    if (APR_STATUS_IS_EACCES(rv))
+        return zk_note_prefix(note, rv, "cannot check whether the server is stopped");
+    if (rv == ZK_E_LOCKED) /* other failures do not count, because a new machine may have no data yet */
+        return rv;
     if (config->next_servers != NULL && config->next_servers->version > old->version)
         return zk_note(note, ZK_E_CONFIG,
                        "an unfinished reconfiguration would restore the old addresses. Let it finish there, or first "
@@ -93,6 +114,7 @@ static apr_status_t readdress(const zk_tool_t *tool, const zk_config_t *config, 
         return rv;
     zk_ports_file_update(config->file, pool);
     fprintf(tool->out, "%sMake the same change on every member, then start them.\n", lines);
+    warn_of_old_host(tool, config, members);
     return APR_SUCCESS;
 }
 

@@ -11,6 +11,7 @@ from harness.network import Hosts
 from harness.processes import run
 from harness.screen import Terminal
 from harness.waiting import wait_for
+from scripts.test_superuser import SERVICE, as_account
 
 pytestmark = pytest.mark.apart('the commands rewrite zoo.cfg')
 EITHER_LIST = pytest.mark.parametrize('reconfig', ['true', 'false'])
@@ -120,6 +121,60 @@ def test_health_reports_an_ensemble_that_the_old_members_formed_during_a_partiti
     ensemble.network.heal()
     report = run(*one.prefix, build.server, 'health', one.config_path, code=1).stdout
     assert f'critical: server {leader.sid} leads another ensemble' in report
+
+
+@pytest.mark.root
+def test_health_advises_no_restart_on_either_side_of_a_split(build):
+    one, two, _ = ensemble = Ensemble([build.server] * 3, network=Hosts(3), cfg={'reconfigEnabled': 'true'})
+    for member in ensemble:
+        member.port = 2181
+    start_with_data(ensemble).kill_all()
+    force(build, one, '--yes')
+    start_again(ensemble, [2, 3])
+    one.start(keep_config=True)
+    for member in one, two:
+        report = run(*member.prefix, build.server, 'health', member.config_path, code=1).stdout
+        assert 'Two ensembles may be accepting writes' in report and 'restart the changed members' not in report
+
+
+@pytest.mark.root
+def test_the_service_account_can_start_after_root_has_created_the_lock_files(build):
+    one, _, _ = ensemble = Ensemble([build.server] * 3)
+    one.cfg['dataLogDir'] = one.home + '/logs'
+    start_with_data(ensemble).kill_all()
+    for marker in list(Path(one.home).rglob('paddock.*')):  # as in ZooKeeper's data
+        marker.unlink()
+    server = shutil.copy(build.server, one.home)
+    run('chown', '-R', str(SERVICE), ensemble.home)
+    one.prefix = ['sh', '-c', 'umask 077 && exec "$@"', 'sh']
+    force(build, one, '--yes')
+    one.prefix = list(as_account(SERVICE))
+    assert Client(one.start(server, keep_config=True)).get('/kept') == b'x'
+
+
+@pytest.mark.root
+def test_readdress_fails_if_it_may_not_check_for_a_running_server(build):
+    one, _, _ = ensemble = Ensemble([build.server] * 3).start()
+    run('chown', str(SERVICE), ensemble.home, one.home, one.config_path)
+    tool = shutil.copy(build.tool, one.home)
+    result = run(*as_account(SERVICE), tool, 'readdress', one.config_path, '2=localhost', code=1)
+    assert 'whether the server is stopped' in result.stderr
+
+
+def test_a_symbolic_link_is_not_replaced(build):
+    one, _, _ = ensemble = start_with_data(Ensemble([build.server] * 3))
+    ensemble.kill_all()
+    link, before = Path(one.config_path), files_of(one)
+    link.symlink_to(link.rename(ensemble.home + '/target.cfg'))
+    assert 'symbolic link' in force(build, one, '--yes', code=1)
+    assert 'symbolic link' in run(build.tool, 'readdress', one.config_path, '2=localhost', code=1).stderr
+    assert files_of(one) == before
+
+
+def test_readdress_warns_about_settings_with_the_old_host(build):
+    config = Ensemble([build.server] * 3)[1].write_config()
+    assert 'warning' not in run(build.tool, 'readdress', config, '2=localhost').stderr
+    assert 'clientPortAddress is still 127.0.0.1' in run(build.tool, 'readdress', config, '1=localhost').stderr
 
 
 @EITHER_LIST
