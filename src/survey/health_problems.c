@@ -175,6 +175,20 @@ static const char *not_serving_help(const zk_health_t *health, const zk_health_m
     return "It is running. Run `zkserver health` on its machine to test its connections, and check its log.";
 }
 
+static const char *missing_report_help(const zk_health_t *health)
+{
+    const zk_health_member_t *origin = health->origin;
+    bool has_one_version = origin != NULL && origin->report != NULL && origin->mode != NULL;
+
+    if (zk_health_is_origin_outside(health))
+        return "Members report through the leader. Run `zkserver health` on a member that serves.";
+    for (int32_t i = 0; has_one_version && i < health->count; i++)
+        has_one_version = health->members[i].mode == NULL || strcmp(health->members[i].version, origin->version) == 0;
+    return has_one_version
+               ? "Its report did not arrive through the leader. Repeat the check, and check the network between them."
+               : "This is expected while it, the leader or the queried server runs ZooKeeper or an older release.";
+}
+
 /* A level of a later release counts as the nearest known one. */
 static zk_health_level_t level_of(const zk_health_finding_t *finding)
 {
@@ -206,10 +220,7 @@ static void check_member(zk_health_t *health, const zk_health_member_t *item)
     else if (strcmp(item->mode, "read-only") == 0)
         add(health, ZK_HEALTH_WARNING, "Check its connections to the voters.", "%s is in read-only mode", name);
     else if (item->report == NULL)
-        add(health, ZK_HEALTH_UNKNOWN,
-            zk_health_is_origin_outside(health)
-                ? "Members report through the leader. Run `zkserver health` on a member that serves."
-                : "This is expected while it, the leader or the queried server runs ZooKeeper or an older release.",
+        add(health, ZK_HEALTH_UNKNOWN, missing_report_help(health),
             "the connections, disk, certificates and settings of %s were not checked", name);
     if (item->member->is_observer && item->report == NULL && item->mode != NULL && strcmp(item->mode, "leader") == 0)
         add(health, ZK_HEALTH_CRITICAL,

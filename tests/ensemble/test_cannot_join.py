@@ -65,6 +65,15 @@ def test_a_blocked_election_port_is_named_on_both_sides(ours):
 
 
 @pytest.mark.root
+def test_a_lost_report_is_not_blamed_on_the_release(ours):
+    ensemble = on_three_hosts(ours, leaderTimeoutMs=0, syncLimit=1000)
+    ensemble[1].launch()
+    leader = ensemble.settle().leader()
+    ensemble.network.drop(leader.sid, f'ip saddr {ensemble[1].host} tcp dport {leader.quorum_port}')
+    assert 'older release' not in report_with(leader, 'Its report did not arrive')
+
+
+@pytest.mark.root
 def test_an_isolated_member_names_its_connections(ours):
     one, two, _ = ensemble = on_three_hosts(ours)
     ensemble.network.cut_only(1, [2, 3])
