@@ -247,6 +247,7 @@ struct zk_zab {
     bool is_granted;         /* the oracle lets this server go on alone */
     bool is_sole;            /* it leads, or is about to, because of that */
     bool has_served;         /* since its start */
+    bool was_forced_out;     /* it has lost its vote without a quorum of its own, and has not served since */
     int64_t look_began_ms;   /* when it last began to look for a leader */
     bool is_observer_master; /* a follower that observers follow; `lead` has them */
     int32_t masters_tried;   /* observer: followers tried since one served it */

@@ -31,6 +31,7 @@ void zk_machine_serve(zk_zab_t *zab, int64_t epoch, zk_zab_outputs_t *outputs)
     ZK_ASSERT(!zab->is_serving);
     zab->phase = ZK_ZAB_BROADCAST;
     zab->is_serving = zab->has_served = true;
+    zab->was_forced_out = false;
     zab->refusal[0] = '\0';
     zk_disk_watch_begin(zab);
     if (zab->election != NULL)
@@ -99,6 +100,7 @@ bool zk_machine_is_new(const zk_zab_t *zab)
  * not there for a voter: it begins with a snapshot. */
 static void settle_role(zk_zab_t *zab)
 {
+    enum { FORCED_EPOCHS_MIN = 15 }; /* zktool force-new-ensemble skips at least 20, and usually thousands */
     zk_zab_options_t *options = &zab->options;
     bool observes = zk_reconfig_observes(zab);
 
@@ -106,6 +108,8 @@ static void settle_role(zk_zab_t *zab)
         zab->may_vote = false;
         zab->held_zxid = 0;
     }
+    if (!options->is_observer && observes)
+        zab->was_forced_out = zk_zxid_epoch(zab->voters.servers->version) - zab->current_epoch > FORCED_EPOCHS_MIN;
     options->is_observer = observes;
 }
 

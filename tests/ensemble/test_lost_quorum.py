@@ -69,10 +69,27 @@ def test_the_survivor_continues_above_the_zxids_that_it_missed(build, reconfig):
         wait_for(lambda: 'it has no vote until' in Path(two.log_path).read_text(), 'contact with the survivor')
         three.launch(keep_config=True)
     else:
-        assert [member.start(keep_config=True).role() for member in (two, three)] == ['observer'] * 2
+        for member in two, three:  # they have the only copies of /missed
+            for _ in range(2):
+                offset = member.log_size()
+                member.launch(keep_config=True).wait_for_log('refuses to follow', offset)
+                wait_for(Path(member.data_dir, 'version-2/paddock.refused').exists, 'the record of the refusal')
+                member.stop()
+            shutil.rmtree(member.data_dir + '/version-2')
+            assert member.start(keep_config=True).role() == 'observer'
     for member in ensemble.settle():
         client = Client(member)
         assert (client.get('/kept'), client.get('/new')) == (b'x', b'y') and not client.exists('/missed')
+
+
+def test_an_old_member_without_further_writes_returns_by_itself(build):
+    one, two, _ = ensemble = start_with_data(Ensemble([build.server] * 3, cfg={'reconfigEnabled': 'true'}))
+    ensemble.kill_all()
+    force(build, one, '--yes')
+    Client(one.start(keep_config=True)).create('/new')
+    one.stop()
+    one.start(keep_config=True)
+    assert Client(two.start(keep_config=True)).exists('/new')
 
 
 def test_an_observer_can_be_the_survivor(build):
