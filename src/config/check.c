@@ -330,6 +330,9 @@ static apr_status_t check_voters(zk_config_t *config, const char *name, zk_note_
                                     "Observers w/o participants is an invalid configuration");
         return APR_SUCCESS;
     }
+    /* A leader has sent this list, after zktool force-new-ensemble. */
+    if (servers->voters_count == 1 && servers->count > 1 && servers->version > 0 && config->reconfig_enabled)
+        config->standalone_enabled = false;
     if (servers->voters_count == 1 && config->standalone_enabled) {
         zk_config_say(config, ZK_LOG_ERROR,
                       "Invalid configuration, only one server specified (ignoring)");

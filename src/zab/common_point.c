@@ -214,7 +214,7 @@ static bool has_own_data(const zk_zab_t *zab)
 {
     int64_t last = zk_zab_last_logged(zab);
 
-    return (zab->current_epoch == 0 && zk_zxid_epoch(last) == 0) || zab->held_zxid == last || zab->was_forced_out ||
+    return (zab->current_epoch == 0 && zk_zxid_epoch(last) == 0) || zab->held_zxid == last ||
            (zab->standing == ZK_ZAB_REFUSED && !ZK_MUTATION(refused_member_overwritten));
 }
 

@@ -247,7 +247,6 @@ struct zk_zab {
     bool is_granted;         /* the oracle lets this server go on alone */
     bool is_sole;            /* it leads, or is about to, because of that */
     bool has_served;         /* since its start */
-    bool was_forced_out;     /* it has lost its vote without a quorum of its own, and has not served since */
     int64_t look_began_ms;   /* when it last began to look for a leader */
     bool is_observer_master; /* a follower that observers follow; `lead` has them */
     int32_t masters_tried;   /* observer: followers tried since one served it */
@@ -357,6 +356,9 @@ void zk_standing_begin_election(zk_zab_t *zab, zk_zab_outputs_t *outputs);
 void zk_standing_without_vote(zk_zab_t *zab);
 /* Our history is not the leader's: do not follow it.  HAS_QUORUM: it is known to serve without this server. */
 void zk_standing_refuse_leader(zk_zab_t *zab, const char *why, bool has_quorum, zk_zab_outputs_t *outputs);
+
+/* A new list makes this voter an observer.  If an operator forced that list, its data is protected as if refused. */
+void zk_standing_lose_vote(zk_zab_t *zab, zk_zab_outputs_t *outputs);
 
 /* ---- disk_watch.c ---- */
 

@@ -31,7 +31,6 @@ void zk_machine_serve(zk_zab_t *zab, int64_t epoch, zk_zab_outputs_t *outputs)
     ZK_ASSERT(!zab->is_serving);
     zab->phase = ZK_ZAB_BROADCAST;
     zab->is_serving = zab->has_served = true;
-    zab->was_forced_out = false;
     zab->refusal[0] = '\0';
     zk_disk_watch_begin(zab);
     if (zab->election != NULL)
@@ -100,7 +99,6 @@ bool zk_machine_is_new(const zk_zab_t *zab)
  * not there for a voter: it begins with a snapshot. */
 static void settle_role(zk_zab_t *zab)
 {
-    enum { FORCED_EPOCHS_MIN = 15 }; /* zktool force-new-ensemble skips at least 20, and usually thousands */
     zk_zab_options_t *options = &zab->options;
     bool observes = zk_reconfig_observes(zab);
 
@@ -108,8 +106,6 @@ static void settle_role(zk_zab_t *zab)
         zab->may_vote = false;
         zab->held_zxid = 0;
     }
-    if (!options->is_observer && observes)
-        zab->was_forced_out = zk_zxid_epoch(zab->voters.servers->version) - zab->current_epoch > FORCED_EPOCHS_MIN;
     options->is_observer = observes;
 }
 
@@ -118,6 +114,8 @@ void zk_machine_look(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     int64_t successor;
 
     ZK_ASSERT(!zk_machine_has_role(zab) && !zab->is_reloading && zab->saves_pending == 0);
+    if (!zab->options.is_observer && zk_reconfig_observes(zab))
+        zk_standing_lose_vote(zab, outputs);
     settle_role(zab);
     zk_reconfig_look(zab);
     successor = zk_handover_end(zab);

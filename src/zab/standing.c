@@ -56,6 +56,22 @@ void zk_standing_without_vote(zk_zab_t *zab)
     zab->held_zxid = 0;
 }
 
+static void protect_data(zk_zab_t *zab, zk_zab_outputs_t *outputs)
+{
+    if (zab->standing != ZK_ZAB_MEMBER || zab->current_epoch <= 0)
+        return;
+    zab->standing = ZK_ZAB_REFUSED;
+    zk_zab_output(outputs, ZK_ZAB_SAVE_REFUSAL)->epoch = zab->current_epoch;
+}
+
+void zk_standing_lose_vote(zk_zab_t *zab, zk_zab_outputs_t *outputs)
+{
+    enum { FORCED_EPOCHS_MIN = 15 }; /* zktool force-new-ensemble skips at least 20, and usually thousands */
+
+    if (zk_zxid_epoch(zab->voters.servers->version) - zab->current_epoch > FORCED_EPOCHS_MIN)
+        protect_data(zab, outputs);
+}
+
 void zk_standing_refuse_leader(zk_zab_t *zab, const char *why, bool has_quorum, zk_zab_outputs_t *outputs)
 {
     int32_t ticks = 2 * (zab->options.init_limit + zab->options.sync_limit);
@@ -65,10 +81,8 @@ void zk_standing_refuse_leader(zk_zab_t *zab, const char *why, bool has_quorum, 
     snprintf(zab->refusal, sizeof(zab->refusal), "refuses to follow server %" PRId64 ": %s", zab->leader_sid, why);
     zk_error("This server (epoch %" PRId64 ", last zxid 0x%" PRIx64 ") %s. " ZK_ADVICE_REFUSAL, zab->current_epoch,
              (uint64_t)zk_zab_last_durable(zab), zab->refusal);
-    if (!has_quorum || zab->standing != ZK_ZAB_MEMBER || zab->current_epoch <= 0)
-        return;
-    zab->standing = ZK_ZAB_REFUSED;
-    zk_zab_output(outputs, ZK_ZAB_SAVE_REFUSAL)->epoch = zab->current_epoch;
+    if (has_quorum)
+        protect_data(zab, outputs);
 }
 
 const char *zk_zab_refusal(const zk_zab_t *zab)

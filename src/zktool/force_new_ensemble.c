@@ -8,7 +8,8 @@
  * The lost members stay in the list so that they are still watched: the health check queries them, and reports one that
  * leads.  With reconfigEnabled, the list gets the version of a reconfiguration in the new epoch, so the leader sends it
  * to them, and they give up their votes (zab/reconfig.c).  Without it, the conflicting lists block their election
- * (zab/election_lists.c).  A member that loses its vote keeps writes that the leader lacks (zab/roles.c). */
+ * (zab/election_lists.c).  A member that loses its vote keeps writes that the leader lacks
+ * (zab/standing.c). */
 #include "zktool/member_config.h"
 
 #include <inttypes.h>

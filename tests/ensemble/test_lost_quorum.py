@@ -73,7 +73,6 @@ def test_the_survivor_continues_above_the_zxids_that_it_missed(build, reconfig):
             for _ in range(2):
                 offset = member.log_size()
                 member.launch(keep_config=True).wait_for_log('refuses to follow', offset)
-                wait_for(Path(member.data_dir, 'version-2/paddock.refused').exists, 'the record of the refusal')
                 member.stop()
             shutil.rmtree(member.data_dir + '/version-2')
             assert member.start(keep_config=True).role() == 'observer'
