@@ -170,8 +170,11 @@ def lost_quorum(room):
         shutil.copytree(three.path('/mnt/paddock/archive'), one.path('/mnt/paddock/archive'), dirs_exist_ok=True)
         assert 'Using /mnt/paddock/archive' in room.type(steps[:2])
         room.type(section('If the archive has newer writes') + steps[2:])
+        set_aside = section('If an old machine comes back')
     for name in 'zk2', 'zk3':
-        room.run(name, 'systemctl start paddock && zkserver status --wait 60')
+        room.run(name, 'systemctl start paddock')
+        wait_for(lambda name=name: 'refuses to follow' in room.run(name, 'zkserver status', code=None), 'the refusal')
+        room.type(set_aside, replace=('zk2', name))
         room.type([promote], PASSWORD, replace=('zk2', name))
         cli(room, 'stat /archived', name)
 
