@@ -102,8 +102,11 @@ static void a_renamed_file_is_left_when_the_log_is_opened_again(void)
     const char *moved = zk_test_path("moved");
 
     await_file();
-    CU_ASSERT_EQUAL_FATAL(apr_file_rename(zk_test_path("audit.log"), moved, zk_test_pool()),
-                          APR_SUCCESS);
+    /* On Windows, a file cannot be renamed while the log's thread is still creating it. */
+    for (int i = 0; i < ZK_TEST_WAIT_MS && !zk_test_exists(moved); i++)
+        if (apr_file_rename(zk_test_path("audit.log"), moved, zk_test_pool()) != APR_SUCCESS)
+            apr_sleep(1000);
+    CU_ASSERT_TRUE_FATAL(zk_test_exists(moved));
     zk_audit_log_reopen(log);
     await_file();
     write_event(log, "bob", "/a");
