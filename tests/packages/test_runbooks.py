@@ -33,7 +33,7 @@ def runbook(name):
 
 
 def cli(room, words, name='zk1', credential=APP, code=0):
-    return room.machines[name].says(f'echo {credential} >/root/auth && zkcli -q --auth /root/auth {words}', code)
+    return room.machines[name].says(f'echo {credential} >/srv/auth && zkcli -q --auth /srv/auth {words}', code)
 
 
 def await_symptoms(room, commands):
@@ -116,10 +116,10 @@ def cause_of(output):
 def cannot_join(room):
     machine = room.machines['zk1']
     machine.lend('nft')
-    shutil.copy(room.home / 'tls/zk2.pem', machine.path('/root'))
+    shutil.copy(room.home / 'tls/zk2.pem', machine.path('/srv'))
     incidents = [
         ('myid has the id of another member', f'echo 2 >{DATA}/myid'),
-        ('The members reject its certificate', 'cat /root/zk2.pem >/etc/paddock/default/server.pem'),
+        ('The members reject its certificate', 'cat /srv/zk2.pem >/etc/paddock/default/server.pem'),
         ('A firewall blocks a port', 'nft "add table inet filter; add chain inet filter input { type filter hook input priority 0; }; '
          'add rule inet filter input tcp dport 3888 reject with tcp reset"')]
     with runbook('cannot-join') as section:
