@@ -11,7 +11,8 @@
  *      connection.
  *   2. A watch that was set fires once after the znode changes, also if connections were lost in
  *      between; a recursive watch gets the event of a znode that is created at the end.
- *   3. Handles that are closed in their own callbacks end, with all their threads.
+ *   3. Handles that are closed in their own callbacks end, with all their threads.  Their remaining calls
+ *      complete after that callback has returned, never inside it.
  *   4. No session expires: the disturbances are shorter than its timeout.
  *
  * PROXIED are the addresses of the proxies, for most handles; DIRECT is the server itself, for the handle that
@@ -40,6 +41,7 @@ enum {
     WATCHED = 40,
     SESSION_MS = 30000,
     REST_MS = 90000,
+    CALLS_AT_CLOSE = 5,
     NODES = 50
 };
 
@@ -396,9 +398,11 @@ static void close_here(int rc, const struct Stat *stat, const void *data)
 
     (void)rc;
     (void)stat;
-    for (i = 0; i < 5; i++)
+    for (i = 0; i < CALLS_AT_CLOSE; i++)
         make_call(&visit->load, (unsigned)i * 97);
     zookeeper_close(visit->zh);
+    if (visit->load.in_flight != CALLS_AT_CLOSE)
+        die("calls completed inside the callback that closed their handle");
     visit->closed = 1;
 }
 
@@ -414,8 +418,10 @@ static void *run_visits(void *baton)
             die("a call on a new handle was refused");
         while (!visit->closed)
             pause_ms(2);
+        for (int64_t end = now_ms() + REST_MS; visit->load.in_flight > 0 && now_ms() < end;)
+            pause_ms(2);
         if (visit->load.in_flight != 0)
-            die("%d calls did not complete before their handle was closed", visit->load.in_flight);
+            die("%d calls did not complete after their handle was closed", visit->load.in_flight);
         free(visit);
         pause_ms(20);
     }
