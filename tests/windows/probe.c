@@ -6,6 +6,8 @@
 #include <stdio.h>
 
 #define WAITS 20
+/* Between one tick and two.  On a busy machine, a much shorter sleep expires while wine yields the processor. */
+#define WAIT_MS 17
 
 static long long now_ms(void)
 {
@@ -40,11 +42,11 @@ int main(int argc, char **argv)
 
         for (int i = 0; i < WAITS; i++)
             if (kind == 0)
-                Sleep(1);
+                Sleep(WAIT_MS);
             else if (kind == 1)
-                WaitForSingleObject(event, 1);
+                WaitForSingleObject(event, WAIT_MS);
             else
-                SleepConditionVariableSRW(&condition, &lock, 1, 0);
+                SleepConditionVariableSRW(&condition, &lock, WAIT_MS, 0);
         printf("%s %d\n", (const char *[]){"sleep", "event", "condition"}[kind], (int)(now_ms() - start_ms) / WAITS);
     }
     return 0;

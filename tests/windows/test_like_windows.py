@@ -18,7 +18,7 @@ def test_refusals_are_slow_localhost_is_ipv6_first_and_the_timer_is_coarse(build
     ms = {name: int(value) for name, value in map(str.split, wine.run(folder + '/probe.exe', free_port()).stdout.splitlines())}
     assert list(ms) == ['ipv6', 'ipv4', 'sleep', 'event', 'condition']
     assert min(ms['ipv6'], ms['ipv4']) >= 1900
-    assert min(ms['sleep'], ms['event'], ms['condition']) >= 8, ms
+    assert min(ms['sleep'], ms['event'], ms['condition']) >= 24, ms  # 17 ms with a precise timer, 31 ms with ticks
 
 
 @pytest.mark.long
