@@ -22,6 +22,7 @@ static atomic_int completed;  /* completions called */
 static atomic_int codes[128]; /* by the number of the request */
 static atomic_int counts[128];
 static atomic_int closed;
+static atomic_int completed_at_close; /* when zookeeper_close returned to a callback */
 static script_options_t options;
 
 static void on_session(zhandle_t *handle, int type, int new_state, const char *path, void *context)
@@ -77,6 +78,7 @@ static void setup(void)
     state = 0;
     completed = 0;
     closed = 0;
+    completed_at_close = 0;
     for (i = 0; i < 128; i++) {
         codes[i] = 1;
         counts[i] = 0;
@@ -218,7 +220,13 @@ static void close_within(int rc, const void *data)
     zoo_adelete(zh, "/pending", -1, on_void, &numbers[7]);
     on_void(rc, data);
     codes[6] = zookeeper_close(zh);
+    completed_at_close = completed;
     closed = 1;
+}
+
+static bool are_both_completed(void)
+{
+    return completed >= 2;
 }
 
 static void a_completion_may_close_the_handle(void)
@@ -233,9 +241,11 @@ static void a_completion_may_close_the_handle(void)
     CU_ASSERT_TRUE(script_wait(is_closed));
     zh = NULL;
     CU_ASSERT_EQUAL(codes[6], ZOK);
+    CU_ASSERT_EQUAL(completed_at_close, 1); /* the pending request completes after the callback has returned */
+    CU_ASSERT_TRUE(script_wait(are_both_completed));
+    CU_ASSERT_TRUE(script_wait(are_threads_gone));
     CU_ASSERT_EQUAL(codes[7], ZCLOSING);
     CU_ASSERT_EQUAL(counts[7], 1);
-    CU_ASSERT_TRUE(script_wait(are_threads_gone));
 }
 
 static void call_while_closing(int rc, const void *data)
