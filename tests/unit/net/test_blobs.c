@@ -142,8 +142,11 @@ static void check_only_the_cause_is_closed(bool is_blob)
 
     memset(own->bytes, 0, own->size);
     connect_clients(CLIENTS);
-    for (int i = 1; i < CLIENTS; i++)
+    /* The sockets accept different amounts of the first response.  With the second, each reader holds every part. */
+    for (int i = 1; i < CLIENTS; i++) {
         answer(numbers[i]);
+        answer(numbers[i]);
+    }
     zk_test_clock_advance(20); /* so each of them outweighs it, if the blobs count whole for each */
     pump(1);
     if (is_blob)
