@@ -10,10 +10,13 @@
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 
+#include "records.h"
+
 enum { DESCRIPTORS_MAX = 65536 };
 
 static SSL_CTX *context;
 static SSL *channels[DESCRIPTORS_MAX]; /* by descriptor; each is used by one thread */
+static records_t *readers[DESCRIPTORS_MAX]; /* NULL where OpenSSL decrypts */
 
 static void fail(const char *what)
 {
@@ -22,10 +25,17 @@ static void fail(const char *what)
     exit(2);
 }
 
+static void take_secret(const SSL *ssl, const char *line)
+{
+    if (readers[SSL_get_fd(ssl)] == NULL)
+        readers[SSL_get_fd(ssl)] = records_new(ssl, line);
+}
+
 void channel_use_tls(const char *file, const char *authority)
 {
     context = SSL_CTX_new(TLS_client_method());
     SSL_CTX_set_mode(context, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
+    SSL_CTX_set_keylog_callback(context, take_secret);
     SSL_CTX_set_verify(context, SSL_VERIFY_PEER, NULL);
     if (SSL_CTX_use_certificate_chain_file(context, file) != 1 ||
         SSL_CTX_use_PrivateKey_file(context, file, SSL_FILETYPE_PEM) != 1 ||
@@ -70,6 +80,8 @@ ssize_t channel_read(int fd, void *bytes, size_t size)
 {
     if (context == NULL)
         return read(fd, bytes, size);
+    if (readers[fd] != NULL)
+        return records_read(readers[fd], fd, bytes, size);
     ERR_clear_error();
     return judge(channels[fd], SSL_read(channels[fd], bytes, (int)size));
 }
@@ -93,5 +105,7 @@ ssize_t channel_write(int fd, const void *bytes, size_t size)
 
 bool channel_has_more(int fd)
 {
+    if (context != NULL && readers[fd] != NULL)
+        return records_has_more(readers[fd]);
     return context != NULL && SSL_has_pending(channels[fd]) && !SSL_want_read(channels[fd]);
 }

@@ -18,6 +18,13 @@ class Three(Ensemble):
 
     member_class = MeasuredMember
 
+    def start(self, leader=None):
+        try:
+            return super().start(leader)
+        except AssertionError:
+            self.close()
+            raise
+
     def close(self):
         self.kill_all()
         shutil.rmtree(self.home, ignore_errors=True)
@@ -30,9 +37,4 @@ class Three(Ensemble):
 
 
 def new_ensemble(kind, voters=3, observers=0, **cfg):
-    ensemble = Three([kind] * (voters + observers), range(voters + 1, voters + observers + 1), {**CFG, **cfg})
-    try:
-        return ensemble.start()
-    except AssertionError:
-        ensemble.close()
-        raise
+    return Three([kind] * (voters + observers), range(voters + 1, voters + observers + 1), {**CFG, **cfg}).start()

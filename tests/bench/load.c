@@ -427,7 +427,7 @@ static conn_t *open_connections(const options_t *options)
     for (int i = 0; i < options->conns; i++) {
         conn_t *conn = &conns[i];
         conn->server = i % options->servers_count;
-        conn->fd = session_open(&options->servers[conn->server], options->timeout_ms);
+        conn->fd = session_open(&options->servers[conn->server], options);
         conn->random = (options->seed + (uint64_t)i + 1) * 0x9E3779B97F4A7C15ull;
         conn->id = i;
         inbox_init(&conn->inbox, options->weights[KIND_LS] > 0 && options->window == 1 ? INBOX_LIST_BYTES : IN_BYTES);

@@ -20,6 +20,7 @@ ALL = (*ZOOKEEPERS, "etcd", "redis")
 OURS = ("paddock", "before")
 READS, WRITES, MIX = (["--mix", shares] for shares in ("get=1", "set=1", "get=9,set=1"))
 ONE_BY_ONE = ["--conns", "1", "--window", "1"]
+FIXED_RATE = 3000
 HEADLINE_TURNS = 5  # at least, for a figure of the README
 
 
@@ -37,6 +38,7 @@ class Measurement:
     needs_rest: bool = True  # before it begins, if it is long
     start: Callable = None  # for turns: (place, system) -> a context with its server
     is_asked_for: bool = False  # only with --only
+    workload: list = None  # options of zkload; those that have one and the same `start` share their servers and one warm-up
 
 
 def one_server(place, system):
@@ -223,7 +225,7 @@ def snapshots(place, system):
         server.server.stop()
         server.server.cfg["snapCount"] = str(SNAPSHOT_WRITES * 2)
         server.server.start(seconds=600)
-        place.warm_up(system, server.hosts, options)
+        place.warm_up(system, server.hosts, [options])
         with snapshot_times.SnapshotTimes(server.server) as written:
             result["with"] = server.load(options, seconds, 1)
         result["with"]["snapshots"] = len(written.spans)
@@ -258,12 +260,23 @@ def three(name, options, **more):
     return turns_of("three servers, " + name, ZOOKEEPERS, options, servers_of(systems.Three), **more)
 
 
+def production():
+    """The writes come last, because the archive copies them later."""
+    def at_fixed_rate(server):
+        return {"load": server.load(MIX, 2 * server.place.seconds, 0.5, FIXED_RATE)}
+
+    start = servers_of(systems.Production)
+    yield turns_of("production: reads", ZOOKEEPERS, READS, start, workload=READS)
+    yield Measurement("production: fixed rate", ZOOKEEPERS, at_fixed_rate, start=start, workload=MIX)
+    yield turns_of("production: writes", ZOOKEEPERS, WRITES, start, workload=WRITES)
+
+
 def around_kill(place, system):
     """2,000 writes a second through three servers, whose leader is killed."""
     seconds = 4
     options = ["--mix", "set=1", "--rate", "2000", "--reconnect", "--timeline", "20"]
     with ensemble.new_ensemble(place.kinds[system]) as members:
-        place.warm_up(system, members.hosts(), WRITES, 3)
+        place.warm_up(system, members.hosts(), [WRITES], 3)
         leader = members.leader()
         with place.beside(members.hosts(), options, seconds, 0.5) as load:
             time.sleep(1)
@@ -403,6 +416,7 @@ MEASUREMENTS = [
     three("reads", READS, is_asked_for=True),
     three("90 % reads", MIX, is_asked_for=True),
     three("writes one by one", WRITES + ONE_BY_ONE, is_asked_for=True),
+    *production(),
     over_tls("reads", READS),
     over_tls("writes", WRITES),
     over_tls("reads one by one", READS + ONE_BY_ONE),

@@ -10,7 +10,7 @@
 enum { KIND_GET, KIND_SET, KIND_CREATE, KIND_CHURN, KIND_EXISTS, KIND_LS, KINDS };
 extern const char *const kind_names[KINDS];
 
-enum { SERVERS_MAX = 16 };
+enum { SERVERS_MAX = 16, CREDENTIAL_BYTES_MAX = 256 };
 typedef struct options {
     struct sockaddr_in servers[SERVERS_MAX];
     int servers_count;
@@ -27,6 +27,7 @@ typedef struct options {
     int watched_count;
     uint64_t seed;
     const char *root;
+    const char *credential; /* USER:PASSWORD for the scheme digest, or NULL */
     const uint8_t *data; /* SIZE bytes */
 } options_t;
 

@@ -18,13 +18,14 @@ class Place:
         self.zkload = loads.build_zkload(folder)
         self.data = os.environ.get("ZK_BENCH_DIR")
 
-    def warm_up(self, system, hosts, options, servers=1):
-        """Warms up the SERVERS at HOSTS with the load OPTIONS, and returns the seconds that it took."""
+    def warm_up(self, system, hosts, workloads, servers=1):
+        """Warms up the SERVERS at HOSTS with WORKLOADS, each a list of options, and returns the seconds that it took."""
         if self.is_quick or system == "ceiling":
             seconds = 1.5 if system == "java" else 0.3
-            loads.zkload(self.zkload, hosts, options, seconds, 0)
-            return seconds
-        return warmup.run(self.zkload, hosts, options, servers if system == "java" else 0)
+            for options in workloads:
+                loads.zkload(self.zkload, hosts, options, seconds, 0)
+            return seconds * len(workloads)
+        return warmup.run(self.zkload, hosts, workloads, servers if system == "java" else 0)
 
     @functools.cached_property
     def tls(self):

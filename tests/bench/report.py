@@ -5,7 +5,7 @@ import statistics
 from dataclasses import dataclass
 
 from bench import capacity, scale, shapes, threads
-from bench.measurements import FLOODS, threads_name
+from bench.measurements import FLOODS, MEASUREMENTS, threads_name
 from bench.systems import NAMES
 from harness.disruptions import DISRUPTIONS
 
@@ -115,6 +115,12 @@ FOR_TESTS = [Row(label, "servers for tests", part, figure, time_ms, True) for la
     ("`kill` of the leader", "three", "kill_ms"),
     ("shutdown, including deletion of the data", "three", "end_ms"),
 )]
+PRODUCTION = [
+    Row("production ensemble: reads per second, 32 clients with 16 in flight", "production: reads", "load"),
+    Row("production ensemble: synced writes per second, the same clients", "production: writes", "load"),
+    Row("production ensemble at 3,000 requests per second: p99 latency", "production: fixed rate", "load", "p99_us", time_us, True),
+    Row("CPU time per request", "production: fixed rate", "load", "servers_us", time_us, True),
+]
 HEADLINE = [
     Row("reads per second, 400 clients with one request in flight", shapes.PREFIX + "reads", "load"),
     Row("reads per second, 32 clients with 16 in flight", "reads", "get"),
@@ -136,7 +142,7 @@ HEADLINE_NAMES = [row.name for row in HEADLINE]
 
 def all_threads(load):
     """Microseconds of processor time for one operation."""
-    return sum(load["cpu_us"].values()) if "cpu_us" in load else None
+    return load.get("servers_us", sum(load["cpu_us"].values())) if "cpu_us" in load else None
 
 
 def main_thread(load):
@@ -234,6 +240,23 @@ def processor(results):
                 what = {"get": ", reads", "set": ", writes"}.get(part, "") if name[0].isdigit() else ""
                 rows.append([name + what, *cells])
     return markdown(["CPU µs per operation", "Paddock", "ZooKeeper"], rows)
+
+
+def cpu_shares(results):
+    """CPU time of the servers and the load generator. A busy JIT compiler shows that a JVM was not warm."""
+    def generator(load):
+        return 100 * load["generator_us"] / (load["generator_us"] + load["servers_us"])
+
+    def compiler(load):
+        return 100 * sum(us for thread, us in load["cpu_us"].items() if "Compiler" in thread) / load["servers_us"]
+
+    percent = "{:.0f} %".format
+    columns = {"per second": ("rate", rounded), "p99 latency": ("p99_us", time_us), "CPU per request: servers": ("servers_us", time_us),
+               "load generator": ("generator_us", time_us), "its share of both": (generator, percent),
+               "JIT compiler's share of the servers": (compiler, percent)}
+    return markdown(["", "system", *columns], [
+        [one.name, NAMES[system], *(text(value(results, one.name, system, "load", figure)) for figure, text in columns.values())]
+        for one in MEASUREMENTS if one.workload for system in one.systems if values(results, one.name, system, "load")])
 
 
 def socket_threads(results):
@@ -366,6 +389,8 @@ def plot(name, alternative):
 SECTIONS = {
     "method": [method],
     "headline": [table(HEADLINE)],
+    "production": [table(PRODUCTION)],
+    "servers and load generator": [cpu_shares],
     "one server": [table(ONE_SERVER), plot("read-share", "Operations per second against the share of reads")],
     "shapes": [shape_rates],
     "flood": [flood],

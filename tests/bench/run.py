@@ -159,20 +159,29 @@ class Run:
             save(self.options, self.results)
             show(one.name, system, sample)
 
-    def take_turns(self, one, names):
-        """All turns of all systems. They replace those of an interrupted attempt, and with --repeat are added."""
-        servers = {}
+    def take_turns(self, group, names):
+        """All turns of all systems in the measurements GROUP, which share their servers. They replace those of an
+        interrupted attempt, and with --repeat are added."""
+        servers, first = {}, group[0]
         with contextlib.ExitStack() as running:
             for system in names:
-                with self.attempt(one, system):
-                    servers[system] = running.enter_context(one.start(self.place, system))
-            with self.attempt(one, " and ".join(servers)):
-                for system, samples in turns.alternate(servers, one.measure, self.rounds_of(one)).items():
-                    earlier = self.samples(one, system) if self.options.repeat else []
-                    self.samples(one, system)[:] = earlier + samples
-                    for sample in samples:
-                        show(one.name, system, sample)
-                save(self.options, self.results)
+                with self.attempt(first, system):
+                    server = running.enter_context(first.start(self.place, system))
+                    if first.workload:
+                        show(first.name, system, {"warm-up": {"seconds": server.warm_up([one.workload for one in group])}})
+                    servers[system] = server
+            for one in group:
+                with self.attempt(one, " and ".join(servers)):
+                    for system, samples in turns.alternate(servers, one.measure, self.rounds_of(one)).items():
+                        earlier = self.samples(one, system) if self.options.repeat else []
+                        self.samples(one, system)[:] = earlier + samples
+                        for sample in samples:
+                            show(one.name, system, sample)
+                    save(self.options, self.results)
+
+    def lacking(self, one, names, number):
+        """The systems among NAMES that still need round NUMBER."""
+        return [system for system in names if len(self.samples(one, system)) <= number < self.rounds_of(one)]
 
     def take_all(self):
         """Round by round; all turns are in the first.  Returns how many measurements failed."""
@@ -182,12 +191,12 @@ class Run:
         for number in range(max(self.rounds_of(one) for one, _ in wanted)):
             for one, names in wanted:
                 names = list(filter(self.is_present, names))
-                lacking = [system for system in names if len(self.samples(one, system)) <= number < self.rounds_of(one)]
+                group = [other for other, _ in wanted if other is one or (one.workload and other.workload and other.start is one.start)]
                 if one.start is None:
-                    for system in lacking:
+                    for system in self.lacking(one, names, number):
                         self.take_round(one, system)
-                elif (lacking or self.options.repeat) and number == 0:
-                    self.take_turns(one, names)
+                elif number == 0 and one is group[0] and (self.options.repeat or any(self.lacking(other, names, 0) for other in group)):
+                    self.take_turns(group, names)
         for system, reason in self.missing.items():
             print("left out: %s: %s" % (systems.NAMES[system], reason))
         return self.failed

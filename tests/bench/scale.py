@@ -22,7 +22,7 @@ def load_all(place, system, members):
     """Runs each of LOADS. The single client connects to a follower."""
     def load(name):
         hosts = members.followers()[0].address if name == "one" else members.hosts()
-        place.warm_up(system, hosts, LOADS[name], len(members.listed()))
+        place.warm_up(system, hosts, [LOADS[name]], len(members.listed()))
         return systems.figures(loads.zkload(place.zkload, hosts, LOADS[name], 3 * place.seconds))
 
     return {name: load(name) for name in LOADS}

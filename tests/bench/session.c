@@ -95,22 +95,41 @@ int session_connect(const struct sockaddr_in *server)
     return fd;
 }
 
-int session_open(const struct sockaddr_in *server, int timeout_ms)
+/* Read one frame of at most ROOM bytes, and return its size; 0 if it is longer. */
+static size_t read_frame(int fd, uint8_t *to, size_t room)
+{
+    read_all(fd, to, 4);
+    size_t size = get32(to) <= room ? get32(to) : 0;
+    read_all(fd, to, size);
+    return size;
+}
+
+static bool authenticate(int fd, const char *credential)
+{
+    enum { XID_AUTH = -4, OP_AUTH = 100 };
+    uint8_t frame[64 + CREDENTIAL_BYTES_MAX];
+    uint8_t *p = put32(put32(put32(frame + 4, (uint32_t)XID_AUTH), OP_AUTH), 0);
+
+    p = put_string(put_string(p, "digest"), credential);
+    put32(frame, (uint32_t)(p - frame - 4));
+    session_write(fd, frame, (size_t)(p - frame));
+    return read_frame(fd, frame, sizeof frame) >= 16 && get32(frame + 12) == 0;
+}
+
+int session_open(const struct sockaddr_in *server, const options_t *options)
 {
     int fd = session_connect(server);
     uint8_t hello[HELLO_BYTES], answer[1024];
 
     channel_open(fd);
-    session_put_hello(hello, timeout_ms);
+    session_put_hello(hello, options->timeout_ms);
     session_write(fd, hello, sizeof hello);
-    read_all(fd, answer, 4);
-    uint32_t size = get32(answer);
-    if (size <= sizeof answer) {
-        read_all(fd, answer, size);
-        if (session_is_accepted(answer, size))
-            return fd;
-    }
-    fprintf(stderr, "zkload: the server refused a session\n");
+    if (!session_is_accepted(answer, read_frame(fd, answer, sizeof answer)))
+        fprintf(stderr, "zkload: the server refused a session\n");
+    else if (options->credential != NULL && !authenticate(fd, options->credential))
+        fprintf(stderr, "zkload: authentication failed\n");
+    else
+        return fd;
     exit(2);
 }
 

@@ -26,8 +26,9 @@ void session_put_hello(uint8_t *to, int timeout_ms);
 /* Does ANSWER, a frame without its length, accept the session? */
 bool session_is_accepted(const uint8_t *answer, size_t size);
 
-/* Open a session at SERVER and return its socket, which waits.  Ends the program on failure. */
-int session_open(const struct sockaddr_in *server, int timeout_ms);
+/* Open a session at SERVER, authenticate if OPTIONS have a credential, and return its socket, which waits.
+ * Ends the program on failure. */
+int session_open(const struct sockaddr_in *server, const options_t *options);
 
 /* Write the request OP of PATH to TO, which has REQUEST_BYTES_MAX bytes and SIZE for the data; FLAGS are those of a
  * create, or READ_WATCH.  Returns its length. */

@@ -20,7 +20,7 @@ import time
 import urllib.request
 from pathlib import Path
 
-from bench import ensemble, loads, tls
+from bench import ensemble, loads, production, tls
 from harness.network import free_port
 
 NAMES = {"paddock": "Paddock", "before": "Paddock before", "java": "ZooKeeper", "etcd": "etcd", "redis": "Redis",
@@ -57,14 +57,17 @@ class Loaded:
     def has_had(self, options):
         return options in self.had
 
-    def load(self, options, seconds=None, lead_in=LEAD_IN_SECONDS):
-        """Runs zkload with OPTIONS, after a warm-up if this load is new to the server."""
-        connected, warmed = [*options, *self.connecting], {}
-        if not self.has_had(options):
-            warmed["warmup_s"] = self.place.warm_up(self.system, self.hosts, connected, len(self.procs))
-            self.had.append(options)
+    def warm_up(self, workloads):
+        """Warms up the servers with all WORKLOADS together, and returns the seconds that it took."""
+        self.had += workloads
+        return self.place.warm_up(self.system, self.hosts, [[*options, *self.connecting] for options in workloads], len(self.procs))
+
+    def load(self, options, seconds=None, lead_in=LEAD_IN_SECONDS, rate=None):
+        """Runs zkload with OPTIONS, after a warm-up if this load is new to the server. RATE does not limit the warm-up."""
+        warmed = {} if self.has_had(options) else {"warmup_s": self.warm_up([options])}
         watched = [word for proc in self.procs for word in ("--watch", str(proc.pid))]
-        return {**figures(loads.zkload(self.place.zkload, self.hosts, [*connected, *watched],
+        paced = ["--rate", str(rate)] if rate else []
+        return {**figures(loads.zkload(self.place.zkload, self.hosts, [*options, *self.connecting, *watched, *paced],
                                        seconds or self.place.seconds, lead_in)), **warmed}
 
     def operate(self, operation, conns=32, window=16, size=128):
@@ -119,6 +122,14 @@ class Three(Loaded):
         return [member.proc for member in self.server]
 
 
+class Production(Three):
+    """The ensemble of docs/production.md."""
+
+    def __init__(self, place, system):
+        self.server = production.new_ensemble(place.kinds[system], place.tls.authority).start()
+        Loaded.__init__(self, place, system, production.hosts(self.server), [*place.tls.options(), "--auth", production.CREDENTIAL])
+
+
 class Ceiling(Loaded):
     """zkload --limit, whose list has CHILDREN."""
 
@@ -152,6 +163,8 @@ def figures(got):
         result["timeline"], result["started"] = got["timeline"], got["started"]
     if "threads" in got:
         result["cpu_us"] = loads.per_operation(got["threads"], got["answered"])
+        for name, ns in (("servers_us", sum(ns for _, ns in got["threads"])), ("generator_us", got["own_ns"])):
+            result[name] = ns / 1000 / max(got["answered"], 1)
     return result
 
 

@@ -65,13 +65,19 @@ def test_a_table_with_a_missing_measurement_is_left_alone(folder):
 @pytest.mark.parametrize('jvms, rising_steps, seconds', [(0, 0, 6), (1, 0, 60), (3, 0, 120), (1, 15, 105)])
 def test_a_warm_up_lasts_until_the_rate_is_stable_and_a_minute_for_a_jvm(jvms, rising_steps, seconds):
     rates = (2 ** min(step, rising_steps) for step in itertools.count())
-    assert warmup.until_stable(lambda _: next(rates), jvms) == seconds
+    assert warmup.until_stable([lambda _: next(rates)], jvms) == seconds
+
+
+def test_a_shared_warm_up_is_longer_and_continues_for_a_workload_whose_rate_rises():
+    rates = (2 ** min(step, 15) for step in itertools.count())
+    assert warmup.until_stable([lambda _: 1, lambda _: 2], 1) == 70
+    assert warmup.until_stable([lambda _: 1, lambda _: next(rates)], 1) == 70 + 7 * 2.5
 
 
 def test_a_rate_that_keeps_rising_is_not_measured():
     rates = (2 ** step for step in itertools.count())
     with pytest.raises(RuntimeError, match='still rises'):
-        warmup.until_stable(lambda _: next(rates), 1)
+        warmup.until_stable([lambda _: next(rates)], 1)
 
 
 def test_no_measured_jvm_has_the_options_for_short_runs():

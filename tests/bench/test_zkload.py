@@ -1,10 +1,14 @@
 """test_zkload.py -- tests that the loads of zkload run, and that its ceiling sends what a server sends."""
 import json
+import re
+from pathlib import Path
 
 import pytest
 
-from bench import loads, scale
-from harness import cleanup, wire as w
+from bench import loads, production, scale
+from harness import certificates, cleanup, wire as w
+from harness.options import ROOT
+from harness.server import Server
 
 pytestmark = pytest.mark.needs('cc', '/usr/include/openssl/ssl.h')
 DATA = b'x' * 128
@@ -41,6 +45,30 @@ def test_lists_longer_than_the_buffers_are_counted(zkload, server, window):
     loads.fill(zkload, server.port, 20000, ['--flat'])
     for one in (server, loads.Limit(zkload, ['--keys', '500000'])):
         measure(zkload, one, '--mix', 'ls=1,get=1', '--keys', '1', '--conns', '2', '--window', window)
+
+
+@pytest.fixture(scope='module')
+def authority():
+    authority = certificates.Authority(cleanup.folder())
+    authority.issue('server', '/CN=zk1', certificates.HERE)
+    return authority
+
+
+@pytest.mark.parametrize('suite', ['TLS_AES_128_GCM_SHA256', 'TLS_AES_256_GCM_SHA384', 'TLS_CHACHA20_POLY1305_SHA256'])
+def test_a_client_authenticates_and_decrypts_pipelined_responses(zkload, ours, authority, suite):
+    cfg = {'ssl.ciphersuites': suite, 'enforce.auth.enabled': 'true', 'enforce.auth.schemes': 'digest'}
+    server = certificates.with_tls(Server(ours, cfg), authority).start()
+    options = ['--flat', '--tls', authority.path('server.pem'), '--authority', authority.path('ca.pem'), '--auth', production.CREDENTIAL]
+    before = int(server.mntr()['znode_count'])
+    assert loads.fill(zkload, server.secure_port, KEYS, options).endswith(' 0 errors')
+    assert int(server.mntr()['znode_count']) == before + 1 + KEYS
+
+
+def test_the_production_ensemble_has_the_settings_of_the_manual(ours, authority):
+    block = re.search('```properties\n(.*?)```', Path(ROOT, 'docs/production.md').read_text(), re.S)[1]
+    cfg = production.new_ensemble(ours, authority)[1].cfg
+    for name, value in (line.split('=', 1) for line in block.splitlines()):
+        assert name in cfg and (cfg[name] == value or value.startswith('/') or name.endswith('Port'))
 
 
 def frames_of_a_talk(port):

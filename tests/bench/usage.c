@@ -7,6 +7,15 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
+
+static uint64_t own_ns(void)
+{
+    struct timespec time;
+
+    clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &time);
+    return (uint64_t)time.tv_sec * 1000000000 + (uint64_t)time.tv_nsec;
+}
 
 static int read_line(char *to, int room, int pid, int thread, const char *file)
 {
@@ -51,6 +60,7 @@ void usage_read(usage_t *usage, const options_t *options)
     usage->count = 0;
     for (int i = 0; i < options->watched_count; i++)
         add_process(usage, options->watched[i]);
+    usage->own_ns = own_ns();
 }
 
 /* The position of the thread ID in USAGE, or its count. */
@@ -67,6 +77,7 @@ void usage_add_since(usage_t *used, const usage_t *before, const options_t *opti
 {
     usage_t now;
 
+    used->own_ns += own_ns() - before->own_ns;
     usage_read(&now, options);
     for (int i = 0; i < now.count; i++) {
         int then = position_of(before, now.threads[i].id), at = position_of(used, now.threads[i].id);

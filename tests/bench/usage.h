@@ -6,6 +6,7 @@
 
 enum { USAGE_THREADS_MAX = 512 };
 typedef struct usage {
+    uint64_t own_ns; /* of zkload itself, without the time for reading the others */
     int count;
     struct {
         int id;

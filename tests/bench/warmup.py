@@ -5,6 +5,7 @@ from bench import loads
 
 JVM_SECONDS = 60  # at least, for one JVM
 FURTHER_JVM_SECONDS = 30  # JVMs on one machine compile on the same cores
+FURTHER_WORKLOAD_SECONDS = 10  # workloads share most of their code
 JVM_STEP_SECONDS = 5
 NATIVE_STEP_SECONDS = 1
 WINDOW_STEPS = 3
@@ -18,19 +19,26 @@ def is_stable(rates):
     return len(earlier) == WINDOW_STEPS and statistics.mean(last) <= RISE_MAX * statistics.mean(earlier)
 
 
-def until_stable(rate_during, jvms):
-    """Calls RATE_DURING(seconds) until the rate is stable, on JVMS Java servers or, with 0, on native ones.
-    Returns the seconds that it took."""
-    step = JVM_STEP_SECONDS if jvms else NATIVE_STEP_SECONDS
-    steps_min = (JVM_SECONDS + FURTHER_JVM_SECONDS * (jvms - 1)) // step if jvms else 0
-    rates = []
-    while len(rates) < steps_min or not is_stable(rates):
-        if len(rates) == steps_min + EXTRA_STEPS_MAX:
-            raise RuntimeError("the rate still rises after a warm-up of %d s" % (len(rates) * step))
-        rates.append(rate_during(step))
-    return len(rates) * step
+def until_stable(workloads, jvms):
+    """Calls each of WORKLOADS, a function from seconds to a rate, in turn until the rate of each has become stable, on JVMS
+    Java servers or, with 0, on native ones. Returns the seconds that it took."""
+    seconds = (JVM_STEP_SECONDS if jvms else NATIVE_STEP_SECONDS) / min(len(workloads), 2)
+    step = seconds * len(workloads)
+    steps_min = (JVM_SECONDS + FURTHER_JVM_SECONDS * (jvms - 1) + FURTHER_WORKLOAD_SECONDS * (len(workloads) - 1)) / step if jvms else 0
+    rising, steps, took = {workload: [] for workload in workloads}, 0, 0
+    while rising:
+        if steps >= steps_min + EXTRA_STEPS_MAX:
+            raise RuntimeError("the rate still rises after a warm-up of %d s" % took)
+        for workload, rates in rising.items():
+            rates.append(workload(seconds))
+        steps, took = steps + 1, took + seconds * len(rising)
+        rising = {workload: rates for workload, rates in rising.items() if steps < steps_min or not is_stable(rates)}
+    return took
 
 
-def run(program, hosts, options, jvms):
-    """Warms up the servers HOSTS with the load OPTIONS of zkload, which is PROGRAM."""
-    return until_stable(lambda seconds: loads.zkload(program, hosts, options, seconds, 0)["ops_per_s"], jvms)
+def run(program, hosts, workloads, jvms):
+    """Warms up the servers HOSTS with WORKLOADS, each a list of options of zkload, which is PROGRAM."""
+    def rate_of(options):
+        return lambda seconds: loads.zkload(program, hosts, options, seconds, 0)["ops_per_s"]
+
+    return until_stable(list(map(rate_of, workloads)), jvms)

@@ -44,6 +44,7 @@ static const char *const usage_text =
     "  --json                 one line of JSON\n"
     "  --tls FILE --authority FILE   use TLS: our certificate with its key, and the certificates "
     "to trust\n"
+    "  --auth USER:PASSWORD   authenticate with the scheme digest\n"
     "other modes:\n"
     "  --fill N               create N znodes, 1000 to a parent, and end\n"
     "  --fill N --flat        create N znodes below --root, and end\n"
@@ -157,6 +158,7 @@ static void parse_value(options_t *options, modes_t *modes, const char *name, ch
     struct {
         const char *name, **to;
     } const texts[] = {{"--root", &options->root},
+                       {"--auth", &options->credential},
                        {"--fsync", &modes->fsync_folder},
                        {"--tls", &modes->tls},
                        {"--authority", &modes->authority}};
@@ -215,6 +217,10 @@ static void parse(options_t *options, modes_t *modes, int argc, char **argv)
         refuse("missing", "--servers");
     if (strlen(options->root) > ROOT_BYTES_MAX)
         refuse("more than 120 bytes in", "--root");
+    if (options->credential != NULL && strlen(options->credential) > CREDENTIAL_BYTES_MAX)
+        refuse("more than 256 bytes in", "--auth");
+    if (options->credential != NULL && (options->reconnect || modes->shape != NULL))
+        refuse("cannot be used with --reconnect or --shape:", "--auth");
     if ((modes->tls == NULL) != (modes->authority == NULL))
         refuse("missing", modes->tls == NULL ? "--tls" : "--authority");
     if (options->reconnect && modes->tls != NULL)
@@ -238,7 +244,7 @@ static void keep_sessions(const options_t *options, int count)
     uint64_t began = now_ns();
 
     for (int i = 0; i < count; i++)
-        session_open(&options->servers[i % options->servers_count], options->timeout_ms);
+        session_open(&options->servers[i % options->servers_count], options);
     printf("%d sessions open in %.2f s\n", count, (double)(now_ns() - began) / (double)SECOND_NS);
     fflush(stdout);
     usleep((useconds_t)(options->seconds * 1e6));
@@ -283,7 +289,7 @@ static void print_json(const options_t *options, const result_t *result)
         printf("]");
     }
     if (options->watched_count > 0) {
-        printf(",\"threads\":");
+        printf(",\"own_ns\":%llu,\"threads\":", (unsigned long long)result->used.own_ns);
         usage_print(&result->used);
     }
     printf("}\n");
@@ -373,7 +379,7 @@ int main(int argc, char **argv)
         keep_sessions(&options, modes.idle);
         return 0;
     }
-    int fd = session_open(&options.servers[0], options.timeout_ms);
+    int fd = session_open(&options.servers[0], &options);
     session_create_all(fd, &options, 1, 1, root_path);
     return modes.fill > 0 ? fill(&options, fd, &modes) : measure(&options, fd, &modes);
 }
