@@ -2,13 +2,8 @@
  *
  * The remaining files cannot show that: they look like a copied snapshot, or like a server without later writes.  The
  * record is written at the first sync of each log, and when the log is closed.  It is in the log directory, so that the
- * log never waits for another disk.  It is not synced, and only causes a warning, because ZooKeeper starts too.
- *
- * While the log is open, a second line follows its syncs.  That tells a block that a power failure has kept from the
- * disk from one that the disk has lost afterwards (txnlog_end.c). */
+ * log never waits for another disk.  It is not synced, and only causes a warning, because ZooKeeper starts too. */
 #include "store/logged.h"
-
-#include <string.h>
 
 #include <apr_file_io.h>
 #include <apr_strings.h>
@@ -24,7 +19,7 @@ static const char *path_of(const zk_store_t *store, apr_pool_t *pool)
     return apr_pstrcat(pool, store->log_dir, "/" ZK_STORE_LOGGED, NULL);
 }
 
-bool zk_logged_record(const zk_store_t *store, int64_t zxid, apr_pool_t *scratch)
+void zk_logged_record(const zk_store_t *store, int64_t zxid, apr_pool_t *scratch)
 {
     const char *text = apr_psprintf(scratch, "%" APR_INT64_T_FMT "\n", (apr_int64_t)zxid);
     const char *path = path_of(store, scratch);
@@ -34,54 +29,8 @@ bool zk_logged_record(const zk_store_t *store, int64_t zxid, apr_pool_t *scratch
     if (rv == APR_SUCCESS)
         rv = zk_file_write(path, zk_str(text), ZK_FILE_IN_PLACE | ZK_FILE_UNSYNCED, scratch, NULL);
     if (APR_STATUS_IS_EACCES(rv)) /* left by another account, so replace it */
-        rv = zk_file_write(path, zk_str(text), ZK_FILE_UNSYNCED, scratch, NULL);
+        (void)zk_file_write(path, zk_str(text), ZK_FILE_UNSYNCED, scratch, NULL);
     zk_file_set_patience(patience);
-    return rv == APR_SUCCESS;
-}
-
-void zk_logged_open(zk_logged_t *logged, const zk_store_t *store, int64_t zxid, apr_pool_t *pool)
-{
-    const apr_int32_t flags = APR_FOPEN_READ | APR_FOPEN_WRITE | APR_FOPEN_BINARY;
-
-    apr_snprintf(logged->text, sizeof(logged->text), "%" APR_INT64_T_FMT "\n", (apr_int64_t)zxid);
-    if (!zk_logged_record(store, zxid, pool) ||
-        apr_file_open(&logged->file, path_of(store, pool), flags, APR_FPROT_OS_DEFAULT, pool) != APR_SUCCESS)
-        logged->file = NULL;
-    zk_logged_advance(logged, zxid);
-}
-
-/* A backup that is copied into the directory overwrites the open file, and must stay as it is. */
-static bool is_overwritten(const zk_logged_t *logged)
-{
-    char text[sizeof(logged->text)];
-    apr_size_t size = sizeof(text);
-    apr_off_t start = 0;
-
-    return apr_file_seek(logged->file, APR_SET, &start) == APR_SUCCESS &&
-           (apr_file_read(logged->file, text, &size) != APR_SUCCESS ||
-            !zk_str_equal_c(zk_str_n(text, size), logged->text));
-}
-
-void zk_logged_advance(zk_logged_t *logged, int64_t synced_zxid)
-{
-    const size_t offset = strcspn(logged->text, "\n") + 1;
-    char *line = logged->text + offset;
-
-    if (logged->file != NULL && !is_overwritten(logged)) {
-        apr_snprintf(line, sizeof(logged->text) - offset, "%019" APR_INT64_T_FMT "\n", (apr_int64_t)synced_zxid);
-        if (apr_file_seek(logged->file, APR_SET, &(apr_off_t){(apr_off_t)offset}) == APR_SUCCESS &&
-            apr_file_write_full(logged->file, line, strlen(line), NULL) == APR_SUCCESS)
-            return;
-        (void)apr_file_trunc(logged->file, (apr_off_t)offset); /* a stale line makes synced records look unsynced */
-    }
-    zk_logged_close(logged);
-}
-
-void zk_logged_close(zk_logged_t *logged)
-{
-    if (logged->file != NULL)
-        apr_file_close(logged->file);
-    logged->file = NULL;
 }
 
 void zk_logged_forget(const zk_store_t *store, apr_pool_t *scratch)
@@ -89,26 +38,14 @@ void zk_logged_forget(const zk_store_t *store, apr_pool_t *scratch)
     (void)apr_file_remove(path_of(store, scratch), scratch);
 }
 
-static zk_marker_t read_marker(const char *log_dir, apr_pool_t *scratch)
+int64_t zk_logged_zxid(const char *log_dir, apr_pool_t *scratch)
 {
     zk_patience_t patience = zk_file_set_patience(ZK_PATIENCE_NONE);
     zk_marker_t logged;
 
     (void)zk_marker_read(&logged, log_dir, ZK_STORE_LOGGED, scratch, NULL);
     zk_file_set_patience(patience);
-    return logged;
-}
-
-int64_t zk_logged_zxid(const char *log_dir, apr_pool_t *scratch)
-{
-    const zk_marker_t logged = read_marker(log_dir, scratch);
-
     return logged.state == ZK_MARKER_VALID ? logged.numbers[0] : -1;
-}
-
-int64_t zk_logged_synced_zxid(const char *log_dir, apr_pool_t *scratch)
-{
-    return read_marker(log_dir, scratch).numbers[1];
 }
 
 const char *zk_logged_describe_loss(int64_t logged, int64_t last_zxid, apr_pool_t *pool)

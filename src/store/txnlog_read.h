@@ -19,8 +19,6 @@
 #define ZK_TXNLOG_HEADER_BYTES 16
 #define ZK_TXNLOG_VERSION 2
 #define ZK_TXNLOG_END_BYTE 0x42
-/* The smallest unit that a disk writes or loses. */
-#define ZK_TXNLOG_SECTOR_BYTES 512
 /* Bytes of a record besides its payload: checksum, length, end byte. */
 #define ZK_TXNLOG_RECORD_OVERHEAD 13
 /* Bytes of a transaction header, the least a payload can have. */

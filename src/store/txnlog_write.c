@@ -56,7 +56,6 @@ struct zk_txnlog {
     apr_pool_t *file_pool; /* cleared with each file */
     apr_file_t *file;      /* NULL: the next append creates one */
     const char *path;
-    zk_logged_t logged;
     zk_buffer_t buffer;     /* records not yet written */
     int64_t written;        /* bytes of the file that are header and records */
     int64_t padded;         /* its size including the configured padding */
@@ -261,10 +260,8 @@ static apr_status_t sync_file(zk_txnlog_t *log, zk_note_t *note)
         release_memory(log);
         warn_if_slow(log, began);
     }
-    if ((log->written - 1) / ZK_TXNLOG_SECTOR_BYTES > (log->written - 1 - log->unsynced_bytes) / ZK_TXNLOG_SECTOR_BYTES)
-        zk_logged_advance(&log->logged, log->last_zxid);
     if (!log->name_durable) {
-        zk_logged_open(&log->logged, log->store, log->last_zxid, log->file_pool);
+        zk_logged_record(log->store, log->last_zxid, log->file_pool);
         rv = zk_disk_sync_dir(log->store->log_dir, log->store->faults);
         if (is_detached(log))
             rv = zk_needed_sync_log_dir(log->store, log->file_pool);
@@ -292,7 +289,6 @@ static apr_status_t close_file(zk_txnlog_t *log, zk_note_t *note)
     apr_status_t rv;
 
     log->finished_bytes += current_bytes(log);
-    zk_logged_close(&log->logged);
     zk_needed_inspect_log(log->store);
     rv = apr_file_close(log->file);
     log->file = NULL;
@@ -475,7 +471,6 @@ int64_t zk_txnlog_bytes(const zk_txnlog_t *log)
 
 void zk_txnlog_close(zk_txnlog_t *log)
 {
-    zk_logged_close(&log->logged);
     if (log->file != NULL && log->failed == APR_SUCCESS && !log->unsynced && zk_buffer_size(&log->buffer) == 0)
         zk_logged_record(log->store, log->last_zxid, log->file_pool);
     if (log->file != NULL) {

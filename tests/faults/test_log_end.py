@@ -1,5 +1,6 @@
 """Tests that servers and tools agree on a last log in which records follow zeros."""
 
+import re
 from pathlib import Path
 
 import pytest
@@ -16,14 +17,11 @@ def marker(server):
     return Path(server.data_dir, 'version-2/paddock.zxid')
 
 
-def write(server, count=7, size=3000):
-    """Returns paddock.zxid as a power failure before the sync of the late znodes would leave it."""
+def write(server, size=3000):
     client = Client(server)
     client.create('/kept', b'')
-    recorded = marker(server).read_bytes()
-    for i in range(count):
+    for i in range(7):
         client.create('/late%d' % i, b'x' * size)
-    return recorded
 
 
 def head(server):
@@ -71,43 +69,21 @@ def test_three_members_elect_a_leader_after_that_power_failure(ensemble):
 
 
 @pytest.mark.parametrize('size', [3000, 20000], ids=['across records', 'within a record'])
-def test_a_power_failure_that_loses_a_middle_page_needs_no_operator(build, server, folder, size):
-    recorded = write(server, size=size)
-    server.kill()
-    marker(server).write_bytes(recorded)
-    zero(server, PAGE)
-    assert 'has unwritten bytes' in run(build.tool, 'backup', Path(folder, 'backup'), server.data_dir).stderr
-    assert names(server.start()) == ['kept', *['late0'] * (size < PAGE), 'zookeeper']
-
-
-@pytest.mark.parametrize('count, start', [(1100, PAGE), (7, PAGE - 1)], ids=['before the last write', 'one byte'])
-def test_a_power_failure_excuses_no_other_damage(server, count, start):
-    recorded = write(server, count)
-    server.kill()
-    marker(server).write_bytes(recorded)
-    zero(server, start)
-    assert 'is damaged' in server.start_refused()[1]
-
-
-def test_a_power_failure_does_not_excuse_more_zeroed_records_than_one_sync_covers(server):
-    recorded = write(server, 1100, 10)
-    server.kill()
-    marker(server).write_bytes(recorded)
-    for page in range(1, 20):
-        zero(server, page * PAGE)
-    assert 'is damaged' in server.start_refused()[1]
-
-
-def test_the_recorded_sync_of_an_older_log_excuses_nothing(server):
-    """ZooKeeper writes its logs without updating paddock.zxid."""
-    Client(server).create('/old')
-    server.kill()
+def test_a_zeroed_page_is_left_to_the_operator_even_after_a_power_failure(build, server, size):
+    """The page may belong to an unsynced write or, as here, to acknowledged ones."""
+    Client(server)
+    wait_for(lambda: marker(server).exists() and marker(server).stat().st_size, 'the first sync')
     recorded = marker(server).read_bytes()
-    write(server.start())
-    server.stop()
+    write(server, size)
+    server.kill()
     marker(server).write_bytes(recorded)
-    zero(server, PAGE)
-    assert 'is damaged' in server.start_refused()[1]
+    log = zero(server, PAGE)
+    damaged = log.read_bytes()
+    zxid = re.search(r'zktool txnlog -c -z 0x(\w+)', server.start_refused()[1])[1]
+    assert log.read_bytes() == damaged
+    run(build.tool, 'txnlog', '-c', '-z', '0x' + zxid, log)
+    log.with_name('log.1.chopped' + zxid).replace(log)
+    assert names(server.start()) == ['kept', *['late0'] * (size < PAGE), 'zookeeper']
 
 
 def test_all_tools_report_a_zeroed_page(build, server, folder):
