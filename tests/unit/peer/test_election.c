@@ -117,16 +117,25 @@ static void messages_of_one_pass_all_arrive_on_an_open_link(void)
     CU_ASSERT_STRING_EQUAL(servers[1].received, "2:vote;2:question;2:heartbeat;");
 }
 
+/* Restart server 1 so that exactly one new link results, because each link repeats the last message.  Server 2 would
+ * open another one if the old link broke soon after that message. */
+static void restart_server_1(void)
+{
+    peer_hold_time();
+    zk_test_clock_advance(PEER_LIMIT_MS);
+    peer_pump();
+    peer_stop(1);
+    peer_start(1, 3);
+    peer_notify(1, 2, "hello again");
+}
+
 static void the_last_message_is_sent_again_on_a_new_link(void)
 {
     peer_start(1, 3);
     peer_start(2, 3);
     peer_notify(2, 1, "vote");
     CU_ASSERT_TRUE(peer_pump_until(&servers[1].notifications, 1));
-    peer_stop(1);
-    peer_pump();
-    peer_start(1, 3);
-    peer_notify(1, 2, "hello again");
+    restart_server_1();
     CU_ASSERT_TRUE(peer_pump_until(&servers[1].notifications, 1));
     CU_ASSERT_STRING_EQUAL(servers[1].received, "2:vote;");
     CU_ASSERT_TRUE(peer_pump_until(&servers[2].notifications, 1));
@@ -141,10 +150,7 @@ static void the_vote_of_an_ended_election_is_not_sent_again(void)
     zk_peers_notify(servers[2].peers, 1, looking, sizeof(looking));
     CU_ASSERT_TRUE(peer_pump_until(&servers[1].notifications, 1));
     zk_peers_set_settled(servers[2].peers, true);
-    peer_stop(1);
-    peer_pump();
-    peer_start(1, 3);
-    peer_notify(1, 2, "hello again");
+    restart_server_1();
     CU_ASSERT_TRUE(peer_pump_until(&servers[2].notifications, 1));
     peer_notify(2, 1, "following");
     CU_ASSERT_TRUE(peer_pump_until(&servers[1].notifications, 1));
