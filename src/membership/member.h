@@ -38,8 +38,8 @@ bool zk_member_has_same_addresses(const zk_member_t *a, const zk_member_t *b);
 /* Is AFTER at other hosts or ports than BEFORE?  A wildcard address stands for any host. */
 bool zk_member_has_moved(const zk_member_t *before, const zk_member_t *after);
 
-/* The same for the quorum address alone, whose change ends a leadership, as in ZooKeeper.  That compares resolved
- * addresses; without a lookup, only that of localhost is known. */
+/* The same for the quorum address alone, whose change ends a leadership, as in ZooKeeper.  ZooKeeper compares
+ * resolved addresses.  This function does no lookup, so the only name that it resolves is localhost. */
 bool zk_member_leads_elsewhere(const zk_member_t *before, const zk_member_t *after);
 
 /* The host that MEMBER has in place of ADDRESS, of another line of the same server: its only one, or that with the same
