@@ -1,6 +1,7 @@
 """ensemble.py -- starts an ensemble with default timeouts for a benchmark."""
 import shutil
 
+from bench import loads
 from harness.ensemble import Ensemble, Member
 
 CFG = {"preAllocSize": None, "tickTime": "2000", "initLimit": "30", "syncLimit": "5", "snapCount": None,
@@ -17,6 +18,9 @@ class Three(Ensemble):
     """An ensemble whose data goes before the next one is measured."""
 
     member_class = MeasuredMember
+
+    def add(self, sid, kind, observer=False):
+        return loads.with_factory(super().add(sid, kind, observer))
 
     def start(self, leader=None):
         try:

@@ -9,12 +9,14 @@ import subprocess
 import tempfile
 from pathlib import Path
 
-from harness import cleanup
+from harness import certificates, cleanup
 from harness.network import free_port
-from harness.server import Server, four_letter
+from harness.server import JAVA, Server, four_letter
 from harness.waiting import wait_for
 
 HERE = Path(__file__).resolve().parent
+NETTY = "netty"  # as a system and as a kind of server: ZooKeeper with Netty instead of its default connection factory, NIO
+JVMS = (JAVA, NETTY)
 
 # Java as zkServer.sh starts it: with this heap, all of its compilers, and the collector that it chooses.
 Server.java_heap = "1000m"
@@ -78,6 +80,13 @@ class Measured(Server):
         shutil.rmtree(self.home, ignore_errors=True)
 
 
+def with_factory(server):
+    """Turns a SERVER of the kind NETTY into a Java server with that connection factory, and returns it."""
+    if server.kind == NETTY:
+        server.kind, server.cfg["serverCnxnFactory"] = JAVA, certificates.NETTY
+    return server
+
+
 def new_server(kind, cfg=None):
     """A server of the KIND of harness/server.py, which is not started yet."""
     # The data directory is on the disk of the checkout, not in memory, because a write includes its
@@ -86,7 +95,7 @@ def new_server(kind, cfg=None):
     cfg = {"preAllocSize": None, "maxClientCnxns": "0", "autopurge.purgeInterval": "0",
            **(cfg or {})}
     cleanup.at_end(shutil.rmtree, home, True)
-    return Measured(kind, cfg, home=home)
+    return with_factory(Measured(kind, cfg, home=home))
 
 
 def resident_kb(pid):

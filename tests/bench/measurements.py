@@ -15,13 +15,14 @@ from typing import Callable
 from bench import capacity, ensemble, fairness, loads, pauses, scale, shapes, snapshot_times, systems, testbed, threads, turns
 from harness.disruptions import DISRUPTIONS
 
-ZOOKEEPERS = ("paddock", "before", "java")
+ZOOKEEPERS = ("paddock", "before", *loads.JVMS)
+WITH_TLS = ("paddock", "before", "java")  # TLS requires Netty, so ZooKeeper runs only once
 ALL = (*ZOOKEEPERS, "etcd", "redis")
 OURS = ("paddock", "before")
 READS, WRITES, MIX = (["--mix", shares] for shares in ("get=1", "set=1", "get=9,set=1"))
 ONE_BY_ONE = ["--conns", "1", "--window", "1"]
 FIXED_RATE = 3000
-HEADLINE_TURNS = 5  # at least, for a figure of the README
+TURNS_MIN = 5
 
 
 @dataclass
@@ -79,6 +80,12 @@ def mix(*options):
         with place.start(system) as server:
             return {"load": server.load(list(options))}
     return measure
+
+
+def standalone():
+    for name, options in (("reads of 400 clients", threads.READS_OF_MANY), ("pipelined reads", READS),
+                          ("writes of 400 clients", threads.WRITES_OF_MANY), ("pipelined writes", WRITES)):
+        yield turns_of("standalone: " + name, ZOOKEEPERS, options, workload=options)
 
 
 def empty(place, system):
@@ -142,11 +149,14 @@ def znodes(count):
     return measure
 
 
-def memory(place, system):
-    """Resident memory with a million znodes of 128 bytes. ZooKeeper has the default heap of its scripts."""
-    with place.start(system) as server:
-        loads.fill(place.zkload, server.port, 1000000, ["--root", "/tree"])
-        return {"tree": {"resident_mb": loads.resident_kb(server.pid) / 1024}}
+def memory(count):
+    """Resident memory with COUNT znodes of 128 bytes. ZooKeeper has the default heap of its scripts."""
+    def measure(place, system):
+        with place.start(system) as server:
+            if count:
+                loads.fill(place.zkload, server.port, count, ["--root", "/tree"])
+            return {"tree": {"resident_mb": loads.resident_kb(server.pid) / 1024}}
+    return measure
 
 
 def children(count):
@@ -266,9 +276,9 @@ def production():
         return {"load": server.load(MIX, 2 * server.place.seconds, 0.5, FIXED_RATE)}
 
     start = servers_of(systems.Production)
-    yield turns_of("production: reads", ZOOKEEPERS, READS, start, workload=READS)
-    yield Measurement("production: fixed rate", ZOOKEEPERS, at_fixed_rate, start=start, workload=MIX)
-    yield turns_of("production: writes", ZOOKEEPERS, WRITES, start, workload=WRITES)
+    yield turns_of("production: reads", WITH_TLS, READS, start, workload=READS)
+    yield Measurement("production: fixed rate", WITH_TLS, at_fixed_rate, start=start, workload=MIX)
+    yield turns_of("production: writes", WITH_TLS, WRITES, start, workload=WRITES)
 
 
 def around_kill(place, system):
@@ -291,7 +301,7 @@ def around_kill(place, system):
 def disrupted(way, znode_count=0):
     """The measurement of the leader's disruption WAY."""
     def measure(place, system):
-        times = HEADLINE_TURNS
+        times = TURNS_MIN
         if place.is_quick:
             times = 1 if system == "java" else 3
         return {"pause": pauses.measure(place, system, DISRUPTIONS[way], times, znode_count, java_heap(znode_count))}
@@ -329,7 +339,7 @@ def floods(place, system):
 # ---- TLS and threads ---------------------------------------------------------------------------
 
 def over_tls(name, options):
-    return turns_of("TLS, " + name, ZOOKEEPERS, options, servers_of(systems.Secure), quick=())
+    return turns_of("TLS, " + name, WITH_TLS, options, servers_of(systems.Secure), quick=())
 
 
 def new_connections(place, system):
@@ -373,7 +383,7 @@ def curve(name, unit, make, points, quick=(), java_most=float("inf"), quick_java
     """Measurements called "X UNIT", one for each of POINTS; those above JAVA_MOST would take a Java server minutes."""
     for x in points:
         yield Measurement("%s %s" % (count_name(x), unit), ZOOKEEPERS if x <= java_most else OURS, make(x),
-                          (OURS if x in quick else ()) + (("java",) if x in quick_java else ()), is_long, name, x,
+                          (OURS if x in quick else ()) + (loads.JVMS if x in quick_java else ()), is_long, name, x,
                           needs_rest=x >= 1000000)
 
 
@@ -392,7 +402,9 @@ MEASUREMENTS = [
     Measurement("reads one by one", ALL, operation("get", conns=1, window=1)),
     Measurement("writes one by one", ALL, operation("set", conns=1, window=1)),
     Measurement("empty server", ALL, empty),
-    once("memory of a large tree", memory),
+    *standalone(),
+    Measurement("memory without znodes", ZOOKEEPERS, memory(0)),
+    once("memory of a large tree", memory(1000000)),
     *map(shaped, shapes.SHAPES),
     *(io_threads(*load) for load in threads.LOADS),
     *curve("read share", "% reads", mix_of_reads, (0, 50, 75, 90, 99, 100), (50, 90), quick_java=(50, 90)),
@@ -420,12 +432,12 @@ MEASUREMENTS = [
     over_tls("reads", READS),
     over_tls("writes", WRITES),
     over_tls("reads one by one", READS + ONE_BY_ONE),
-    once("TLS, new connections", new_connections),
+    once("TLS, new connections", new_connections, WITH_TLS),
     Measurement("beside a flood", ("paddock",), floods, ()),
     *(once("scale: " + name, scale.sized(*size)) for name, size in scale.SIZES.items()),
     once("scale: " + scale.DISTANT, scale.distant),
     once("scale: reconnections", reconnections(False)),
-    once("scale: reconnections with TLS", reconnections(True)),
+    once("scale: reconnections with TLS", reconnections(True), WITH_TLS),
     once("capacity", capacity.measure, ("paddock",)),
     Measurement("around a leader kill", ZOOKEEPERS, around_kill),
     *map(disrupted, DISRUPTIONS),

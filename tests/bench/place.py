@@ -21,11 +21,11 @@ class Place:
     def warm_up(self, system, hosts, workloads, servers=1):
         """Warms up the SERVERS at HOSTS with WORKLOADS, each a list of options, and returns the seconds that it took."""
         if self.is_quick or system == "ceiling":
-            seconds = 1.5 if system == "java" else 0.3
+            seconds = 1.5 if system in loads.JVMS else 0.3
             for options in workloads:
                 loads.zkload(self.zkload, hosts, options, seconds, 0)
             return seconds * len(workloads)
-        return warmup.run(self.zkload, hosts, workloads, servers if system == "java" else 0)
+        return warmup.run(self.zkload, hosts, workloads, servers if system in loads.JVMS else 0)
 
     @functools.cached_property
     def tls(self):

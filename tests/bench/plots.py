@@ -19,7 +19,8 @@ from bench.systems import NAMES  # noqa: E402
 INK, GRID, PAPER = "#24292f", "#d0d7de", "#ffffff"
 LIGHT_TO_DARK = {INK: "#e6edf3", GRID: "#373e47", PAPER: "#0d1117"}
 # Readable on both backgrounds.
-COLOURS = {"paddock": "#2f81f7", "before": "#8b949e", "java": "#d9730d", "etcd": "#2da44e", "redis": "#c25b9f"}
+COLOURS = {"paddock": "#2f81f7", "before": "#8b949e", "java": "#d9730d", "netty": "#9a6700", "etcd": "#2da44e",
+           "redis": "#c25b9f"}
 SHADE = "#8b949e"
 
 matplotlib.rcParams.update({

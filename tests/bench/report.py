@@ -4,7 +4,7 @@ import re
 import statistics
 from dataclasses import dataclass
 
-from bench import capacity, scale, shapes, threads
+from bench import capacity, loads, scale, shapes, threads
 from bench.measurements import FLOODS, MEASUREMENTS, threads_name
 from bench.systems import NAMES
 from harness.disruptions import DISRUPTIONS
@@ -52,6 +52,7 @@ class Row:
     figure: str = "rate"
     text: object = rounded
     smaller: bool = False
+    joins: bool = False  # shares the line of the row before it
 
 
 ONE_SERVER = [
@@ -115,11 +116,17 @@ FOR_TESTS = [Row(label, "servers for tests", part, figure, time_ms, True) for la
     ("`kill` of the leader", "three", "kill_ms"),
     ("shutdown, including deletion of the data", "three", "end_ms"),
 )]
+STANDALONE = [
+    Row("one server: reads per second, 400 clients with one request in flight", "standalone: reads of 400 clients", "load"),
+    Row("one server: reads per second, 32 clients with 16 in flight", "standalone: pipelined reads", "load"),
+    Row("one server: synced writes per second, 400 clients with one in flight", "standalone: writes of 400 clients", "load"),
+    Row("one server: synced writes per second, 32 clients with 16 in flight", "standalone: pipelined writes", "load"),
+]
 PRODUCTION = [
     Row("production ensemble: reads per second, 32 clients with 16 in flight", "production: reads", "load"),
     Row("production ensemble: synced writes per second, the same clients", "production: writes", "load"),
     Row("production ensemble at 3,000 requests per second: p99 latency", "production: fixed rate", "load", "p99_us", time_us, True),
-    Row("CPU time per request", "production: fixed rate", "load", "servers_us", time_us, True),
+    Row("CPU time per request", "production: fixed rate", "load", "servers_us", time_us, True, joins=True),
 ]
 HEADLINE = [
     Row("reads per second, 400 clients with one request in flight", shapes.PREFIX + "reads", "load"),
@@ -162,6 +169,23 @@ def value(results, name, system, part, figure="rate"):
     return statistics.median(found) if found else None
 
 
+def best_values(results, row, system):
+    """The figure of ROW in each round. For ZooKeeper, these are the rounds of the connection factory with the better median."""
+    found = [values(results, row.name, one, row.part, row.figure) for one in variants(row.name, system)]
+    return (min if row.smaller else max)(found, key=statistics.median) if all(found) else []
+
+
+def best_value(results, row, system):
+    found = best_values(results, row, system)
+    return statistics.median(found) if found else None
+
+
+def variants(name, system):
+    """The systems that the measurement NAME needs for the column of SYSTEM."""
+    has_both = system == "java" and any(one.name == name and loads.NETTY in one.systems for one in MEASUREMENTS)
+    return loads.JVMS if has_both else (system,)
+
+
 # ---- sections ----------------------------------------------------------------------------------
 
 def markdown(head, rows):
@@ -169,22 +193,40 @@ def markdown(head, rows):
     return "\n".join([lines[0], "|---" * len(head) + "|", *lines[1:]]) if rows else ""
 
 
-def advantage(results, row):
-    """Paddock's advantage over ZooKeeper: the ratio of the medians, and the range of the ratios of single rounds."""
-    ours, java = (values(results, row.name, system, row.part, row.figure) for system in ("paddock", "java"))
+def ratios(results, row):
+    """Paddock's advantage over ZooKeeper: the ratio of the medians, and the ratios of single rounds."""
+    ours, java = (best_values(results, row, system) for system in BOTH)
     if not (ours and java and all(ours + java)):
-        return "–"
+        return None, []
     more, less = (java, ours) if row.smaller else (ours, java)
-    ratios = [one / other for one, other in zip(more, less)]
-    text = rounded(statistics.median(more) / statistics.median(less))
-    return text if len(ratios) == 1 else "%s (%s to %s)" % (text, rounded(min(ratios)), rounded(max(ratios)))
+    return statistics.median(more) / statistics.median(less), [one / other for one, other in zip(more, less)]
+
+
+def advantage(results, row):
+    median, rounds = ratios(results, row)
+    if not rounds:
+        return "–"
+    return rounded(median) + (" (%s to %s)" % (rounded(min(rounds)), rounded(max(rounds))) if len(rounds) > 1 else "")
+
+
+def repetition(earlier, results):
+    """Compares the ratios of the rounds that RESULTS has added to EARLIER with the ranges of EARLIER."""
+    added = {"samples": {name: {system: found[len(earlier["samples"].get(name, {}).get(system, [])):] for system, found in systems.items()}
+                         for name, systems in results["samples"].items()}}
+    rows = []
+    for row in HEADLINE:
+        median, rounds = ratios(added, row)[0], ratios(earlier, row)[1]
+        if median and rounds:
+            least, now, most = (float("%.2g" % one) for one in (min(rounds), median, max(rounds)))
+            rows.append([row.label, advantage(earlier, row), advantage(added, row), "yes" if least <= now <= most else "NO"])
+    return markdown(["advantage (range)", "earlier", "this run", "within the earlier range"], rows)
 
 
 def table(rows, columns=COLUMNS, ratio=True):
     """ROWS that have figures, with the systems that have any."""
     def make(results):
         def of(row, system):
-            return value(results, row.name, system, row.part, row.figure)
+            return best_value(results, row, system)
 
         def cells(row):
             shown = ["–" if of(row, system) is None else row.text(of(row, system)) for system in used]
@@ -193,7 +235,11 @@ def table(rows, columns=COLUMNS, ratio=True):
         used = [system for system in columns if any(of(row, system) is not None for row in rows)]
         has_ratio = ratio and {"paddock", "java"} <= set(used)
         head = ["", *(NAMES[system] for system in used), *(["advantage (range)"] if has_ratio else [])]
-        return markdown(head, [cells(row) for row in rows if any(of(row, system) is not None for system in used)])
+        lines = []
+        for row in rows:
+            if any(of(row, system) is not None for system in used):
+                lines.append(list(map("; ".join, zip(lines.pop(), cells(row)))) if row.joins else cells(row))
+        return markdown(head, lines)
     return make
 
 
@@ -278,7 +324,8 @@ def quotient(one, other, text=rounded):
 def shape_table(results, corner, figure, more_heads, more_cells):
     """FIGURE of each shape and system; MORE_CELLS makes further ones of those of Paddock, ZooKeeper and the ceiling."""
     systems = ("paddock", "before", "java", "ceiling")
-    found = {shape.label: {system: value(results, shape.name, system, "load", figure) for system in systems}
+    found = {shape.label: {system: best_value(results, Row("", shape.name, "load", figure, smaller=figure != "rate"), system)
+                           for system in systems}
              for shape in shapes.SHAPES}
     used = [system for system in systems if any(row[system] for row in found.values())]
     return markdown([corner, *(NAMES[system] for system in used), *more_heads],
@@ -389,6 +436,7 @@ def plot(name, alternative):
 SECTIONS = {
     "method": [method],
     "headline": [table(HEADLINE)],
+    "standalone": [table(STANDALONE)],
     "production": [table(PRODUCTION)],
     "servers and load generator": [cpu_shares],
     "one server": [table(ONE_SERVER), plot("read-share", "Operations per second against the share of reads")],
@@ -435,8 +483,12 @@ class Published:
     names: list
     systems: tuple = OURS
 
+    def needs(self):
+        """Pairs of a measurement and a system."""
+        return {(name, one) for name in self.names for system in self.systems for one in variants(name, system)}
+
     def is_measured(self, results):
-        return all(results["samples"].get(name, {}).get(system) for name in self.names for system in self.systems)
+        return all(results["samples"].get(name, {}).get(system) for name, system in self.needs())
 
     def text(self, results):
         return "\n\n".join([*(make(results) for make in self.makers), where(results, self.systems)])

@@ -5,6 +5,7 @@ results.json is written after each measurement, so that a run can be cut and res
 """
 import argparse
 import contextlib
+import copy
 import json
 import os
 import platform
@@ -17,14 +18,15 @@ from pathlib import Path
 from unittest import SkipTest
 
 from bench import builds, report, systems, turns
-from bench.loads import HERE
-from bench.measurements import HEADLINE_TURNS, MEASUREMENTS
+from bench.loads import HERE, NETTY
+from bench.measurements import MEASUREMENTS, TURNS_MIN
 from bench.place import Place
 from harness.releases import use_reference
 from harness.server import need_java
 
 ROOT = HERE.parent.parent
-EVERY = ",".join((*systems.NAMES, "machine"))
+SELECTABLE = [name for name in (*systems.NAMES, "machine") if name != NETTY]  # "java" selects both connection factories
+EVERY = ",".join(SELECTABLE)
 HEADLINE_SYSTEMS = "paddock,before,java"
 SETTLE_SECONDS = 10
 SECONDS = 3
@@ -43,8 +45,8 @@ def parse():
         parser.add_argument("--" + flag, action="store_true")
     options = parser.parse_args()
     for name in options.systems.split(","):
-        if name not in (*systems.NAMES, "machine"):
-            parser.error("no system %s; there are %s" % (name, ", ".join(systems.NAMES)))
+        if name not in SELECTABLE:
+            parser.error("no system %s; there are %s" % (name, ", ".join(SELECTABLE)))
     if options.headline and (options.only or options.systems != EVERY):
         parser.error("--headline chooses the measurements and systems, so it needs a run without --only and --systems")
     return options
@@ -128,10 +130,10 @@ class Run:
         if one.is_long:
             return 1
         is_headline = (one.start or one.name in report.HEADLINE_NAMES) and not self.options.quick
-        return max(self.options.rounds, HEADLINE_TURNS) if is_headline else self.options.rounds
+        return max(self.options.rounds, TURNS_MIN) if is_headline else self.options.rounds
 
     def is_present(self, system):
-        return system in self.options.systems.split(",") and system not in self.missing and (
+        return ("java" if system == NETTY else system) in self.options.systems.split(",") and system not in self.missing and (
             system in (*self.place.kinds, "etcd", "redis", "ceiling", "machine"))
 
     def samples(self, one, system):
@@ -140,6 +142,7 @@ class Run:
     @contextlib.contextmanager
     def attempt(self, one, system):
         """One failure does not end a run of an hour."""
+        began = time.monotonic()
         try:
             yield
         except systems.Missing as reason:
@@ -149,6 +152,7 @@ class Run:
         except Exception as reason:
             print("FAILED: %s, %s: %s: %s" % (one.name, system, type(reason).__name__, reason), flush=True)
             self.failed += 1
+        print("took %.0f s: %s, %s" % (time.monotonic() - began, one.name, system), flush=True)
 
     def take_round(self, one, system):
         if one.is_long and one.needs_rest and not self.options.quick:
@@ -226,7 +230,7 @@ def find_servers(options, folder):
     try:
         need_java()
         use_reference()
-        kinds["java"] = "java"
+        kinds.update({"java": "java", NETTY: NETTY})
     except SkipTest as reason:
         print("left out: ZooKeeper: %s" % reason)
     return kinds
@@ -253,12 +257,15 @@ def main():
         place = Place(folder, find_servers(options, folder), options.seconds, options.quick)
         if results is None:
             results = {**describe(place, options), "samples": {}}
+        earlier = copy.deepcopy(results)
         try:
             failed = Run(place, options, results).take_all()
         except KeyboardInterrupt:
             print("interrupted; --resume continues")
             failed = 0
     write_reports(options, results)
+    if options.repeat:
+        print("\n" + report.repetition(earlier, results))
     if failed:
         print("%d measurements failed; --resume takes them again" % failed)
     return int(failed > 0)

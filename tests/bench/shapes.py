@@ -28,7 +28,7 @@ class Shape:
     def start(self, place, system):
         if system == "ceiling":
             return place.running(systems.Ceiling(place, self.children))
-        return place.start(system, None if system == "java" else CFG)
+        return place.start(system, None if system in loads.JVMS else CFG)
 
     def load(self, server):
         if self.children and not server.has_had(self.options):

@@ -23,8 +23,8 @@ from pathlib import Path
 from bench import ensemble, loads, production, tls
 from harness.network import free_port
 
-NAMES = {"paddock": "Paddock", "before": "Paddock before", "java": "ZooKeeper", "etcd": "etcd", "redis": "Redis",
-         "ceiling": "stub server"}
+NAMES = {"paddock": "Paddock", "before": "Paddock before", "java": "ZooKeeper", "netty": "ZooKeeper with Netty",
+         "etcd": "etcd", "redis": "Redis", "ceiling": "stub server"}
 START_SECONDS = 30
 LEAD_IN_SECONDS = 0.2  # not measured: connections open, and a suspended server resumes
 KEY = "/zkload/k0000001"
@@ -319,7 +319,7 @@ def versions(place, wanted):
                                      ("redis", ["redis-server", "--version"], r"v=(\S+)")):
         if system in wanted and shutil.which(command[0]):
             found[system] = re.search(pattern, subprocess.run(command, capture_output=True, text=True).stdout)[1]
-    for system in set(place.kinds) & set(wanted):
+    for system in (set(place.kinds) & set(wanted)) - {loads.NETTY}:
         server = loads.new_server(place.kinds[system])
         try:
             text = server.start().word("srvr")

@@ -14,14 +14,15 @@ from harness.server import JAVA
 PAGES = {page for part in report.PUBLISHED.values() for page in part.pages}
 
 
-def results_of(names, ours, java):
-    """Results in which each of NAMES has the figures OURS and JAVA in its rounds."""
+def results_of(names, ours, java, netty=None):
+    """Results in which each of NAMES has the figures OURS, JAVA and NETTY (by default as JAVA) in its rounds."""
     def rounds(figures):
-        return [dict.fromkeys(('load', 'get', 'set', 'empty'), {'rate': one, 'resident_mb': one}) for one in figures]
+        return [dict.fromkeys(('load', 'get', 'set', 'empty', 'tree'), dict.fromkeys(('rate', 'resident_mb', 'p99_us', 'servers_us'), one))
+                for one in figures]
 
     return {'date': '2001-02-03', 'settings': {'seconds': 3}, 'versions': {'paddock': '1', 'java': '3'},
             'machine': {'cores': 2, 'processor': 'P', 'memory_gb': 1, 'system': 'S'},
-            'samples': {name: {'paddock': rounds(ours), 'java': rounds(java)} for name in names}}
+            'samples': {name: {'paddock': rounds(ours), 'java': rounds(java), 'netty': rounds(netty or java)} for name in names}}
 
 
 def generated(root):
@@ -56,6 +57,33 @@ def test_a_partial_run_rewrites_its_tables_with_two_digits_and_the_range_of_the_
     changed = changed_by(results_of(report.HEADLINE_NAMES, [9960, 12345, 30000], [4980, 4000, 5000]), folder)
     assert set(changed) == {('README.md', 'headline'), ('docs/performance.md', 'headline')}
     assert '| the same on three servers | 12,000 | 5,000 | 2.5 (2.0 to 6.0) |' in changed['README.md', 'headline']
+
+
+@pytest.mark.parametrize('java, netty', [([20], [50]), ([50], [20])])
+def test_a_ratio_is_against_the_better_connection_factory_and_needs_both(java, netty):
+    rate, memory = report.STANDALONE[0], report.MEMORY[0]
+    results = results_of([rate.name, memory.name], [100], java, netty)
+    assert '| 100 | 50 | 2.0 |' in report.table([rate])(results)
+    assert '| 100 MB | 20 MB | 0.20 |' in report.table([memory])(results)
+    del results['samples'][memory.name]['netty']
+    assert report.advantage(results, memory) == '–' and not report.PUBLISHED['memory'].is_measured(results)
+
+
+def test_the_kind_netty_selects_that_factory():
+    for server in (loads.new_server(loads.NETTY), ensemble.Three([loads.NETTY])[1]):
+        assert server.is_java and 'Netty' in server.settings()['serverCnxnFactory']
+
+
+def test_latency_and_cpu_time_at_the_fixed_rate_share_a_line():
+    text = report.table(report.PRODUCTION)(results_of(['production: fixed rate'], [10], [30]))
+    assert text.endswith('p99 latency; CPU time per request | 10 µs; 10 µs | 30 µs; 30 µs | 3.0; 3.0 |')
+
+
+@pytest.mark.parametrize('rate, verdict', [(1, 'NO'), (3, 'yes'), (5, 'NO')])
+def test_a_repeated_run_is_compared_with_the_range_of_the_earlier_one(rate, verdict):
+    names = report.HEADLINE_NAMES[:1]
+    text = report.repetition(results_of(names, [2, 4], [1, 1]), results_of(names, [2, 4, rate], [1, 1, 1]))
+    assert text.endswith('| 3.0 (2.0 to 4.0) | %.1f | %s |' % (rate, verdict))
 
 
 def test_a_table_with_a_missing_measurement_is_left_alone(folder):
