@@ -27,9 +27,10 @@ from harness.server import need_java
 ROOT = HERE.parent.parent
 SELECTABLE = [name for name in (*systems.NAMES, "machine") if name != NETTY]  # "java" selects both connection factories
 EVERY = ",".join(SELECTABLE)
-HEADLINE_SYSTEMS = "paddock,before,java"
 SETTLE_SECONDS = 10
 SECONDS = 3
+# With five turns, the median of a second run is outside the range of the first once in six; with nine, once in 34.
+PUBLISHED_TURNS, PUBLISHED_SECONDS = 9, 1
 
 
 def parse():
@@ -41,14 +42,14 @@ def parse():
     parser.add_argument("--systems", default=EVERY)
     parser.add_argument("--seconds", type=float)
     parser.add_argument("--rounds", type=int)
-    for flag in ("quick", "headline", "resume", "repeat", "docs", "list"):
+    for flag in ("quick", "headline", "published", "resume", "repeat", "docs", "list"):
         parser.add_argument("--" + flag, action="store_true")
     options = parser.parse_args()
     for name in options.systems.split(","):
         if name not in SELECTABLE:
             parser.error("no system %s; there are %s" % (name, ", ".join(SELECTABLE)))
-    if options.headline and (options.only or options.systems != EVERY):
-        parser.error("--headline chooses the measurements and systems, so it needs a run without --only and --systems")
+    if (options.headline or options.published) and (options.only or options.systems != EVERY):
+        parser.error("--headline and --published choose the measurements and systems, so they need a run without --only and --systems")
     return options
 
 
@@ -61,6 +62,19 @@ def chosen(only, is_quick):
             yield one, [system for system in one.systems if not is_quick or system in one.quick]
         elif any(re.match(pattern, one.name, re.I) for pattern in patterns):
             yield one, one.systems
+
+
+def published(parts):
+    """The measurements that PARTS of the manual need, with their systems."""
+    needs = {pair for part in parts for pair in part.needs()}
+    for one in MEASUREMENTS:
+        if (one.name, "paddock") in needs:
+            yield one, [system for system in one.systems if (one.name, system) in needs or system == "before"]
+
+
+def parts_of(options):
+    """The parts of the manual that OPTIONS select."""
+    return [part for name, part in report.PUBLISHED.items() if options.published or (options.headline and name == "headline")]
 
 
 def processor():
@@ -76,7 +90,7 @@ def describe(place, options):
             "versions": systems.versions(place, options.systems.split(",")), "date": time.strftime("%Y-%m-%d"),
             "settings": {"quick": options.quick, "seconds": options.seconds, "rounds": options.rounds,
                          "only": options.only, "systems": options.systems, "headline": options.headline,
-                         "server_bytes": os.path.getsize(options.server)}}
+                         "published": options.published, "server_bytes": os.path.getsize(options.server)}}
 
 
 def load_results(options):
@@ -90,7 +104,7 @@ def load_results(options):
     settings = results["settings"]
     if settings["server_bytes"] != os.path.getsize(options.server):
         sys.exit("run.sh: %s is of another build of the server; start a new run" % path)
-    for name in ("quick", "seconds", "rounds", "only", "systems", "headline"):
+    for name in ("quick", "seconds", "rounds", "only", "systems", "headline", "published"):
         setattr(options, name, settings[name])
     return results
 
@@ -129,8 +143,9 @@ class Run:
     def rounds_of(self, one):
         if one.is_long:
             return 1
-        is_headline = (one.start or one.name in report.HEADLINE_NAMES) and not self.options.quick
-        return max(self.options.rounds, TURNS_MIN) if is_headline else self.options.rounds
+        if one.start is None or self.options.quick:
+            return self.options.rounds
+        return max(self.options.rounds, PUBLISHED_TURNS if parts_of(self.options) else TURNS_MIN)
 
     def is_present(self, system):
         return ("java" if system == NETTY else system) in self.options.systems.split(",") and system not in self.missing and (
@@ -189,7 +204,8 @@ class Run:
 
     def take_all(self):
         """Round by round; all turns are in the first.  Returns how many measurements failed."""
-        wanted = list(chosen(self.options.only, self.options.quick))
+        parts = parts_of(self.options)
+        wanted = list(published(parts) if parts else chosen(self.options.only, self.options.quick))
         if not wanted:
             sys.exit("run.sh: no measurement is called %s; --list names all" % " or ".join(self.options.only))
         for number in range(max(self.rounds_of(one) for one, _ in wanted)):
@@ -247,11 +263,9 @@ def main():
     builds.require_same_flags(*filter(None, (options.server, options.before)))
     options.out.mkdir(parents=True, exist_ok=True)
     results = load_results(options)
-    if options.docs and (options.quick or (options.seconds or SECONDS) < SECONDS):
-        sys.exit("run.sh: --docs needs a full warm-up, which --quick skips, and rounds of at least %d s" % SECONDS)
-    if options.headline:
-        options.only, options.systems = report.HEADLINE_NAMES, HEADLINE_SYSTEMS
-    options.seconds = options.seconds or (1 if options.quick else SECONDS)
+    options.seconds = options.seconds or (PUBLISHED_SECONDS if options.quick or parts_of(options) else SECONDS)
+    if options.docs and (options.quick or options.seconds < PUBLISHED_SECONDS):
+        sys.exit("run.sh: --docs needs a full warm-up, which --quick skips, and rounds of at least %d s" % PUBLISHED_SECONDS)
     options.rounds = options.rounds or (1 if options.quick else 3)
     with tempfile.TemporaryDirectory(prefix="zkbench-") as folder:
         place = Place(folder, find_servers(options, folder), options.seconds, options.quick)

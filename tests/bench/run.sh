@@ -1,16 +1,17 @@
 #!/bin/bash
 # run.sh -- measures Paddock beside ZooKeeper, etcd and Redis in one run, and writes a table and plots.
 #
-#   tests/bench/run.sh [--quick] [--headline] [--only WORD]... [--resume | --repeat] [--docs] [OPTION...]
+#   tests/bench/run.sh [--quick] [--headline | --published | --only WORD...] [--resume | --repeat] [--docs] [OPTION...]
 #
 #   --headline       only the README's table; all measurements together take hours
+#   --published      only the tables that --docs writes
 #   --only WORD      only measurements in whose name a word begins so, or the one with this name; --list names all.
 #                    `shapes` are the loads of applications; `cost`, which no other run has, is for --before
 #   --quick          tries every kind of measurement in a few minutes, with a cold JVM; the ratios are not valid
 #   --systems A,B    only these of paddock, java, etcd, redis, before, ceiling; java runs with NIO and with Netty
-#   --seconds N      measured time of a load (default 3; with --quick 1)
+#   --seconds N      measured time of a load (default 3; with --quick, --headline or --published 1)
 #   --rounds N       how often all but the long ones is measured (default 3; with --quick 1); the median counts.
-#                    Systems that take turns have at least five, except with --quick
+#                    Systems that take turns have at least five, nine with --headline or --published, one with --quick
 #   --resume         continue the run that --out holds, with its options; Ctrl+C ends a run and writes what it has
 #   --repeat         repeat the turns of that run on new servers, compare the ratios, and add them to its results
 #   --docs           also rewrite each table of the manual and the README for which this run has all results

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from bench import builds, capacity, ensemble, loads, report, warmup
+from bench import builds, capacity, ensemble, loads, report, run, warmup
 from bench.measurements import MEASUREMENTS
 from harness.options import ROOT
 from harness.server import JAVA
@@ -44,6 +44,11 @@ def test_every_table_names_measurements_that_exist():
     rows = (*report.ONE_SERVER, *report.THREE_SERVERS, *report.TLS, *report.ENSEMBLES)
     published = (name for part in report.PUBLISHED.values() for name in part.names)
     assert {*published, *(row.name for row in rows)} <= {one.name for one in MEASUREMENTS}
+
+
+def test_one_run_measures_what_the_manual_needs_and_nothing_else():
+    taken = {(one.name, system) for one, systems in run.published(report.PUBLISHED.values()) for system in systems if system != 'before'}
+    assert taken == {pair for part in report.PUBLISHED.values() for pair in part.needs()}
 
 
 def test_the_readme_and_the_manual_show_the_same_results():
