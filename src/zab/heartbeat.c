@@ -435,13 +435,16 @@ static bool decode_leaders_beat(const zk_zab_t *zab, beat_t *beat, zk_str_t data
            decode_beat(beat, data, zab->now_ms - zab->heartbeat.greeted_ms);
 }
 
-/* Take BEAT, from either link, and return the answer. */
+/* Take BEAT, from either link, and return the answer.  A congested link still delivers copies of old heartbeats after
+ * the leader has stalled.  They must not hide the stall from witness.c, nor from the leader, which measures it by the
+ * stamps of the answers. */
 static beat_t take_beat(zk_zab_t *zab, const beat_t *beat)
 {
     zk_heartbeat_t *heartbeat = &zab->heartbeat;
     uint8_t flags = zab->is_observer_master && find_plain(zab) != NULL ? HAS_PLAIN_OBSERVERS : 0;
 
-    heartbeat->beat_ms = zab->now_ms;
+    if (beat->stamp > heartbeat->leader_stamp || heartbeat->renewals == 0 || ZK_MUTATION(late_heartbeat_hides_stall))
+        heartbeat->beat_ms = zab->now_ms;
     if (beat->timeout_ms > heartbeat->timeout_ms)
         heartbeat->timeout_ms = beat->timeout_ms;
     if (beat->stamp >= heartbeat->leader_stamp) {
@@ -450,9 +453,15 @@ static beat_t take_beat(zk_zab_t *zab, const beat_t *beat)
         heartbeat->is_early = (beat->flags & IS_EARLY) != 0;
         heartbeat->postpones = (beat->flags & POSTPONES) != 0;
     }
-    if (confirm(zab, ZK_MUTATION(old_heartbeat_confirms) ? zab->now_ms : heartbeat->greeted_ms + beat->answer))
+    if (confirm(zab, ZK_MUTATION(old_heartbeat_confirms) ? zab->now_ms : heartbeat->greeted_ms + beat->answer)) {
+        /* The bypass can be one heartbeat ahead of a fast link.  Only confirmations count, because TCP also holds back
+         * the quorum link of a leader that receives nothing. */
+        int64_t lag_ms = beat->stamp - heartbeat->link_stamp - zk_heartbeat_interval_ms(zab);
+
+        heartbeat->link_lag_ms = lag_ms > 0 ? lag_ms : 0;
         zk_silence_confirmed(zab);
-    return (beat_t){zab->now_ms - heartbeat->greeted_ms, beat->stamp, heartbeat->timeout_ms, flags,
+    }
+    return (beat_t){heartbeat->beat_ms - heartbeat->greeted_ms, beat->stamp, heartbeat->timeout_ms, flags,
                     zk_session_reports_lag_ms(zab), beat->link_id};
 }
 
@@ -465,6 +474,7 @@ bool zk_heartbeat_answer(zk_zab_t *zab, zk_str_t data, zk_zab_outputs_t *outputs
     if (!decode_leaders_beat(zab, &beat, data))
         return false;
     heartbeat->link_id = beat.link_id;
+    heartbeat->link_stamp = beat.stamp;
     answer = take_beat(zab, &beat);
     if (heartbeat->has_lost_observer) /* only here: the election link may lose messages */
         answer.flags |= HAS_LOST_OBSERVER;

@@ -37,8 +37,10 @@ typedef struct zk_heartbeat {
     int64_t stall_ms;     /* leader: the stalls that zk_zab_take_stall_ms has not returned yet */
     int64_t next_beat_ms;
     int64_t greeted_ms; /* learner: when it sent its first packet; its stamps count from then */
-    int64_t beat_ms;    /* learner: when the last heartbeat came */
+    int64_t beat_ms;    /* learner: when the newest heartbeat first came */
     int64_t leader_stamp; /* learner: of the newest heartbeat */
+    int64_t link_stamp;   /* learner: the same by the quorum link alone */
+    int64_t link_lag_ms;  /* learner: how far the quorum link was behind the election link at renewed_ms */
     uint64_t link_id;     /* learner: as its leader has chosen it */
     bool is_early;      /* the leader may be replaced before sync_limit */
     bool postpones;     /* the leader postpones the deadlines of sessions while it hears no quorum */

@@ -29,7 +29,8 @@
 enum {
     STEP_MS_MAX = 100, /* twice the time between ticks: what lasts longer is a pause */
     GAPS_WINDOW_MS = 30000,
-    EPOCH_SYNCS = 8 /* in a row, until a new leader serves */
+    EPOCH_SYNCS = 8,      /* in a row, until a new leader serves */
+    EPOCH_ROUND_TRIPS = 4 /* the connection, LEADERINFO, NEWLEADER and UPTODATE */
 };
 
 /* ---- measuring ---- */
@@ -105,10 +106,17 @@ static bool misses(const zk_zab_t *zab)
     return is_watching(zab) && zab->silence.misses && silent_ms(zab) >= patience_ms(zab);
 }
 
-/* With slow disks, a new epoch can take longer than the stall that it is meant to end. */
+/* How long a new epoch would take if its quorum needed this server. */
+static int64_t epoch_cost_ms(const zk_zab_t *zab)
+{
+    return (ZK_MUTATION(failover_ignores_write_latency) ? 0 : EPOCH_SYNCS * zk_disk_watch_write_ms(zab)) +
+           (ZK_MUTATION(failover_ignores_link_lag) ? 0 : EPOCH_ROUND_TRIPS * zab->heartbeat.link_lag_ms);
+}
+
+/* With a slow disk or a congested link, a new epoch can take longer than the stall that it is meant to end. */
 static bool agrees_to_replace(const zk_zab_t *zab)
 {
-    if (silent_ms(zab) < EPOCH_SYNCS * zk_disk_watch_write_ms(zab) && !ZK_MUTATION(failover_ignores_write_latency))
+    if (silent_ms(zab) < epoch_cost_ms(zab))
         return false;
     return misses(zab) && silent_ms(zab) >= zk_backoff_timeout_ms(&zab->backoff, zab->now_ms);
 }

@@ -166,7 +166,33 @@ static void quorum_link_is_stuck(sim_t *sim, int variant)
     story_pass(sim, 30000);
 }
 
+/* A new leader would need the congested follower.  In variant 1 the delay has only just begun to show. */
+static void leader_stalls_beside_congestion(sim_t *sim, int variant)
+{
+    sim_server_t *leader;
+
+    spread_clients(sim);
+    leader = story_leader(sim, SERVERS);
+    sim->congestion_us[story_follower(sim, variant)->index][0] = 3 * SIM_SECOND;
+    story_pass(sim, variant == 0 ? 5000 : 1500);
+    sim_server_pause(sim, leader, 4 * SIM_SECOND);
+    for (int ms = 0; ms < 5000 && !sim->failed; ms += 50) {
+        story_pass(sim, 50);
+        for (int i = 0; i < SERVERS; i++) {
+            const sim_server_t *server = &sim->servers[i];
+
+            if (server != leader && (!sim_server_serves(sim, server) || sim_server_is_in_doubt(sim, server)))
+                sim_fail(sim, "server %d stops serving reads after %d ms", i + 1, ms);
+        }
+    }
+    end_congestion(sim);
+}
+
 const story_t sim_stories_congestion[] = {
+    {"lag-stall", "a short stall causes no election that needs a congested link", "failover_ignores_link_lag",
+     with_observer, leader_stalls_beside_congestion, 2},
+    {"lag-lease", "followers renew their leases while old heartbeats still arrive", "late_heartbeat_hides_stall",
+     with_observer, leader_stalls_beside_congestion, 1},
     {"congested", "all servers keep their leases while the quorum links are congested",
      "heartbeats_wait_behind_proposals", with_observer_master, all_links_congested, 2},
     {"late-reports", "no session expires while its report waits on a congested link", "expiry_ignores_late_reports",

@@ -99,6 +99,28 @@ static void silent_leader(sim_t *sim, int variant)
     replace_within(sim, variant, 1000);
 }
 
+static void five_with_bypass(sim_config_t *config)
+{
+    five(config);
+    config->hand_over = UINT32_MAX; /* all servers offer all features */
+}
+
+/* One follower is congested.  The link of another, which the new quorum needs, has recovered. */
+static void quorum_without_congestion(sim_t *sim, int variant)
+{
+    int64_t *lasting_us, *passing_us;
+
+    begin(sim, variant);
+    lasting_us = &sim->congestion_us[story_follower(sim, 0)->index][0];
+    passing_us = &sim->congestion_us[story_follower(sim, 1)->index][0];
+    *lasting_us = *passing_us = SIM_SECOND;
+    story_pass(sim, 1500);
+    *passing_us = 0;
+    story_pass(sim, 500);
+    replace_within(sim, variant, 1000);
+    *lasting_us = 0;
+}
+
 static void no_wait_for_its_vote(sim_t *sim, int variant)
 {
     replace_within(sim, variant, 690);
@@ -466,6 +488,8 @@ const story_t sim_stories_silence[] = {
     {"silent", "writes pause for less than a second when the leader falls silent", "silent_leader_stays", three,
      silent_leader, 4},
     {"silent-5", "the same with five voters", "silent_leader_stays", five, silent_leader, 2},
+    {"silent-lag", "the same beside a congested link that the new quorum does not need", "silent_leader_stays",
+     five_with_bypass, quorum_without_congestion, 2},
     {"silent-vote", "the election does not wait for the silent leader's vote", "election_waits_for_silent_leader",
      three, no_wait_for_its_vote, 2},
     {"deaf", "a leader that sends and does not receive is replaced", "deaf_leader_stays", three, deaf_leader, 2},
