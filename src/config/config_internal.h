@@ -91,6 +91,21 @@ void zk_config_set_servers(zk_config_t *config, zk_server_list_t *list);
  * once. */
 apr_status_t zk_config_read_servers(zk_config_t *config, const apr_array_header_t *entries,
                                     const char *name, zk_note_t *note);
+/* The content of the files that store a server list. */
+typedef struct zk_config_texts {
+    const char *list_path, *list; /* the dynamic file */
+    zk_str_t settings;            /* zoo.cfg, which refers to it */
+    zk_str_t backup;              /* the current zoo.cfg if it has server lines, or else null */
+} zk_config_texts_t;
+
+/* Read zoo.cfg, and fill TEXTS for SERVERS, which replaces the list BEFORE. */
+apr_status_t zk_config_compose(zk_config_texts_t *texts, const zk_config_t *config, const zk_server_list_t *before,
+                               const zk_server_list_t *servers, apr_pool_t *pool, zk_note_t *note);
+/* The absolute path of zoo.cfg.dynamic.END. */
+const char *zk_config_dynamic_path(const zk_config_t *config, const char *end, apr_pool_t *pool);
+/* The lines of LIST in order of their bytes, without a line feed after the last one. */
+const char *zk_config_list_text(const zk_server_list_t *list, bool with_version, apr_pool_t *pool);
+
 /* Read the list that zk_config_save_next wrote, if there is one. */
 void zk_config_read_next(zk_config_t *config);
 /* The same as zk_config_read_servers for the SIZE bytes of TEXT in dynamic file PATH, whose name has the version. */

@@ -6,6 +6,7 @@
  *
  * FILE is the path of zoo.cfg.  Each file is written under another name, made durable and then
  * renamed, in this order, so that a crash in between leaves the old list and the proposed one.
+ * draft.c writes the same files without making the caller wait for each sync.
  *
  * Facts: upstream QuorumPeerConfig (writeDynamicConfig, editStaticConfig, backupOldConfig), which
  * drops comments; here they stay. */
@@ -57,8 +58,7 @@ static int compare_lines(const void *a, const void *b)
     return strcmp(*(const char *const *)a, *(const char *const *)b);
 }
 
-/* The lines of LIST in order of their bytes, without a line feed after the last one. */
-static const char *sort_lines(const zk_server_list_t *list, bool with_version, apr_pool_t *pool)
+const char *zk_config_list_text(const zk_server_list_t *list, bool with_version, apr_pool_t *pool)
 {
     char *text = apr_pstrmemdup(pool, list->text.data, zk_str_size(list->text));
     apr_array_header_t *lines = apr_array_make(pool, 8, sizeof(const char *));
@@ -172,10 +172,25 @@ static bool is_replaced(const char *line, size_t size, const port_keys_t *plain,
     return strcmp(key, "version") == 0 || is_key_of(plain, key) || is_key_of(secure, key);
 }
 
-/* Let the file of CONFIG name the dynamic file PATH, which has SERVERS, instead of the list BEFORE. */
-static apr_status_t name_dynamic(const zk_config_t *config, const char *path, const zk_server_list_t *before,
-                                 const zk_server_list_t *servers, apr_pool_t *pool, zk_note_t *note)
+const char *zk_config_dynamic_path(const zk_config_t *config, const char *end, apr_pool_t *pool)
 {
+    char *path = NULL;
+
+    if (apr_filepath_merge(&path, NULL, config->file, APR_FILEPATH_NATIVE, pool) != APR_SUCCESS)
+        path = apr_pstrdup(pool, config->file);
+    return apr_pstrcat(pool, path, ".dynamic.", end, NULL);
+}
+
+static const char *list_path(const zk_config_t *config, const zk_server_list_t *list, apr_pool_t *pool)
+{
+    return zk_config_dynamic_path(config, apr_psprintf(pool, "%" APR_UINT64_T_HEX_FMT, (apr_uint64_t)list->version),
+                                  pool);
+}
+
+apr_status_t zk_config_compose(zk_config_texts_t *texts, const zk_config_t *config, const zk_server_list_t *before,
+                               const zk_server_list_t *servers, apr_pool_t *pool, zk_note_t *note)
+{
+    const char *path = list_path(config, servers, pool);
     port_keys_t plain = {false, "clientPort", "clientPortAddress", NULL};
     port_keys_t secure = {true, "secureClientPort", "secureClientPortAddress", NULL};
     zk_buffer_t out = ZK_BUFFER_INIT;
@@ -212,41 +227,34 @@ static apr_status_t name_dynamic(const zk_config_t *config, const char *path, co
             *at = '/';
     zk_buffer_printf(&out, "%s%sdynamicConfigFile=%s\n", plain.lines != NULL ? plain.lines : "",
                      secure.lines != NULL ? secure.lines : "", zk_properties_escape(name, pool));
-    if (lists_servers)
-        rv = write_file(config, apr_pstrcat(pool, config->file, ".bak", NULL), whole, whole_size,
-                        pool, note);
-    if (lists_servers && zk_config_file_has_hash(config))
-        plat_file_deny_others(apr_pstrcat(pool, config->file, ".bak", NULL));
-    if (rv == APR_SUCCESS)
-        rv = write_file(config, config->file, (const char *)zk_buffer_bytes(&out),
-                        zk_buffer_size(&out), pool, note);
+    texts->list_path = path;
+    texts->list = zk_config_list_text(servers, false, pool);
+    texts->settings = zk_str_n(apr_pmemdup(pool, zk_buffer_bytes(&out), zk_buffer_size(&out)), zk_buffer_size(&out));
+    texts->backup = lists_servers ? zk_str_n(whole, whole_size) : ZK_STR_NULL;
     zk_buffer_free(&out);
     return rv;
-}
-
-static const char *name_beside(const zk_config_t *config, const char *end, apr_pool_t *pool)
-{
-    char *path = NULL;
-
-    if (apr_filepath_merge(&path, NULL, config->file, APR_FILEPATH_NATIVE, pool) != APR_SUCCESS)
-        path = apr_pstrdup(pool, config->file);
-    return apr_pstrcat(pool, path, ".dynamic.", end, NULL);
 }
 
 apr_status_t zk_config_save_servers(const zk_config_t *config, const zk_server_list_t *before,
                                     const zk_server_list_t *servers, apr_pool_t *pool, zk_note_t *note)
 {
-    const char *text = sort_lines(servers, false, pool);
-    const char *path;
+    zk_config_texts_t texts;
     apr_status_t rv;
 
     if (config->file == NULL)
         return APR_SUCCESS;
-    path = name_beside(
-        config, apr_psprintf(pool, "%" APR_UINT64_T_HEX_FMT, (apr_uint64_t)servers->version), pool);
-    rv = write_list(config, path, text, pool, note);
+    rv = write_list(config, list_path(config, servers, pool), zk_config_list_text(servers, false, pool), pool, note);
     if (rv == APR_SUCCESS)
-        rv = name_dynamic(config, path, before, servers, pool, note);
+        rv = zk_config_compose(&texts, config, before, servers, pool, note);
+    if (rv == APR_SUCCESS && !zk_str_is_null(texts.backup)) {
+        const char *path = apr_pstrcat(pool, config->file, ".bak", NULL);
+
+        rv = write_file(config, path, texts.backup.data, zk_str_size(texts.backup), pool, note);
+        if (zk_config_file_has_hash(config))
+            plat_file_deny_others(path);
+    }
+    if (rv == APR_SUCCESS)
+        rv = write_file(config, config->file, texts.settings.data, zk_str_size(texts.settings), pool, note);
     if (rv == APR_SUCCESS)
         zk_ports_file_update(config->file, pool);
     return rv;
@@ -261,9 +269,9 @@ apr_status_t zk_config_save_next(const zk_config_t *config, const zk_server_list
 
     if (config->file == NULL)
         return APR_SUCCESS;
-    path = name_beside(config, "next", pool);
+    path = zk_config_dynamic_path(config, "next", pool);
     if (next != NULL) {
-        text = sort_lines(next, true, pool);
+        text = zk_config_list_text(next, true, pool);
         return write_list(config, path, text, pool, note);
     }
     rv = zk_file_remove(path, pool);

@@ -178,8 +178,8 @@ typedef enum zk_action_type {
     ZK_ACTION_LISTEN,      /* accept learners on the quorum port; `for_observers`: on
                             * observerMasterPort */
     ZK_ACTION_UNLISTEN,    /* stop accepting learners; their links stay until PEER_CLOSE */
-    ZK_ACTION_USE_SERVERS, /* zk_zab_servers or zk_zab_next_servers has changed: make both durable
-                            * before carrying out later actions, and connect to these servers */
+    ZK_ACTION_USE_SERVERS, /* zk_zab_servers or zk_zab_next_servers has changed: save both
+                            * as ZK_ZAB_SERVERS requires, and connect to these servers */
     ZK_ACTION_SAVE_REFUSAL,    /* as ZK_ZAB_SAVE_REFUSAL, with `epoch` */
     ZK_ACTION_CONNECT_LEADER,  /* connect to the port of server `sid` that LISTEN names */
     ZK_ACTION_PEER_SEND,       /* bytes[offset, offset + length) on `link`; ignored when the link is

@@ -8,6 +8,8 @@
 #include "base/file_in_use.h"
 #include "base/host.h"
 #include "base/log.h"
+#include "config/draft.h"
+#include "membership/quorum.h"
 #include "server/settings.h"
 
 enum { SAVE_PAUSE_MS_MIN = 1000, SAVE_PAUSE_MS_MAX = 16000 };
@@ -22,6 +24,60 @@ static void put_off_saving(zk_server_t *server)
     server->next_save_ms = server->mono_ms + server->save_pause_ms;
 }
 
+/* May the files become durable after this server has acted on a change?  A serving member logs the txn before it acks
+ * it, and finds the proposed list there after a power failure.  A server that its files do not list could not start. */
+static bool may_sync_later(const zk_server_t *server)
+{
+    return zk_zab_is_serving(zk_replica_zab(server->replica)) &&
+           zk_server_list_find(server->saved, server->config->server_id) != NULL;
+}
+
+/* Do the voters that AFTER leaves unchanged form a quorum of BEFORE?  If not, servers that restart with BEFORE would
+ * need a member that the operator may have shut down. */
+static bool keeps_quorum(const zk_server_list_t *before, const zk_server_list_t *after)
+{
+    bool stays[ZK_VOTERS_MAX] = {false};
+
+    for (int32_t i = 0; i < before->voters_count; i++) {
+        const zk_member_t *member = zk_server_list_find(after, before->voters[i]->sid);
+
+        stays[i] = member != NULL && !member->is_observer && !zk_member_has_moved(before->voters[i], member);
+    }
+    return zk_quorum_reached(before, stays);
+}
+
+static apr_status_t save_committed(zk_server_t *server, const zk_server_list_t *servers, apr_pool_t *scratch,
+                                   zk_note_t *note)
+{
+    bool is_saved = zk_config_draft_commit(server->draft, server->saved, servers);
+
+    if (is_saved && may_sync_later(server) && keeps_quorum(server->saved, servers))
+        return APR_SUCCESS;
+    if (!is_saved) { /* an observer receives no proposal, but a late draft still syncs its files in parallel */
+        zk_config_draft_end(&server->draft);
+        server->draft = zk_config_draft_begin(server->config, server->saved, servers, NULL, server->pool);
+        is_saved = zk_config_draft_commit(server->draft, server->saved, servers);
+    }
+    zk_config_draft_end(&server->draft);
+    return is_saved ? APR_SUCCESS : zk_config_save_servers(server->config, server->saved, servers, scratch, note);
+}
+
+static apr_status_t save_proposed(zk_server_t *server, const zk_server_list_t *next, apr_pool_t *scratch,
+                                  zk_note_t *note)
+{
+    if (next == NULL)
+        return zk_config_save_next(server->config, NULL, scratch, note);
+    zk_config_draft_end(&server->draft); /* the files must never be two changes behind the log */
+    if (may_sync_later(server)) {
+        int64_t self = server->config->server_id;
+        zk_server_list_t *servers = zk_server_list_with_hosts(next, server->saved, &self);
+
+        server->draft = zk_config_draft_begin(server->config, server->saved, servers, next, server->pool);
+        zk_server_list_release(servers);
+    }
+    return server->draft != NULL ? APR_SUCCESS : zk_config_save_next(server->config, next, scratch, note);
+}
+
 /* Write both lists to the files of the configuration.  A failure is logged: the log of transactions
  * has a proposed list too, and other servers tell this one which list is in force. */
 static void save(zk_server_t *server, const zk_server_list_t *servers, const zk_server_list_t *next)
@@ -33,13 +89,15 @@ static void save(zk_server_t *server, const zk_server_list_t *servers, const zk_
 
     apr_pool_create_ex(&scratch, server->pool, zk_pool_abort, NULL);
     if (servers->version != server->saved->version)
-        rv = zk_config_save_servers(server->config, server->saved, servers, scratch, &note);
+        rv = save_committed(server, servers, scratch, &note);
+    else
+        zk_config_draft_end(&server->draft);
     if (rv == APR_SUCCESS) {
         zk_server_list_t *saved = zk_server_list_hold(servers);
 
         zk_server_list_release(server->saved);
         server->saved = saved;
-        rv = zk_config_save_next(server->config, next, scratch, &note);
+        rv = save_proposed(server, next, scratch, &note);
     }
     apr_pool_destroy(scratch);
     zk_file_set_patience(patience);

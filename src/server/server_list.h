@@ -4,7 +4,7 @@
 
 #include "server/server_internal.h"
 
-/* The replica goes by other lists: connect to their servers, make both durable, and accept clients
+/* The replica goes by other lists: connect to their servers, save both, and accept clients
  * where the list in force says. */
 void zk_server_use_servers(zk_server_t *server);
 

@@ -222,7 +222,7 @@ typedef enum zk_zab_output_type {
                             * `packet` is valid until the next step; `link` and `sid` (0: our leader) */
     ZK_ZAB_LEARNER_GONE,   /* the link of a learner that was served is gone: `sid`, `link` */
     ZK_ZAB_SERVERS,        /* zk_zab_servers or zk_zab_next_servers changed: both must be durable
-                            * before any later output is carried out */
+                            * before any later output is carried out, unless the log can restore them */
     ZK_ZAB_CONFIRMED,      /* this server still led after zk_zab_confirm returned `zxid` as its
                             * ticket */
     ZK_ZAB_STOPPED         /* after SHUTDOWN: everything logged is durable and delivered */

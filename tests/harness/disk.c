@@ -20,6 +20,8 @@
  * the kernel marks pages that it could not write as clean, so only a later write and sync write them to the disk.
  * "D 0 0 PATH" is the fsync of a directory.
  *
+ * ZK_TRACE_FILE names a file that, if it exists, receives "sync|rename main|background PATH" after each such call.
+ *
  * The control file is read again when it is created or no longer empty, so a test first lets the server
  * work, then writes it.  Linux only: file names come from /proc/self/fd. */
 #include <dlfcn.h>
@@ -116,6 +118,27 @@ static void note(char what, int fd, long offset, size_t size)
     close(to);
 }
 
+static void trace(const char *call, const char *path)
+{
+    const char *name = getenv("ZK_TRACE_FILE");
+    int to = name != NULL ? REAL(int (*)(const char *, int, ...), "open")(name, O_WRONLY | O_APPEND) : -1;
+
+    if (to < 0)
+        return;
+    dprintf(to, "%s %s %s\n", call, gettid() == getpid() ? "main" : "background", path);
+    close(to);
+}
+
+static int traced_sync(const char *call, int fd)
+{
+    int result = REAL(int (*)(int), call)(fd);
+    char path[4096];
+
+    if (result == 0 && path_of(fd, path, sizeof(path)))
+        trace("sync", path);
+    return result;
+}
+
 static int is_directory(int fd)
 {
     struct stat st;
@@ -191,7 +214,7 @@ int fdatasync(int fd)
         return -1;
     }
     note('S', fd, 0, 0);
-    return REAL(int (*)(int), "fdatasync")(fd);
+    return traced_sync("fdatasync", fd);
 }
 
 int fsync(int fd)
@@ -210,7 +233,7 @@ int fsync(int fd)
         errno = EIO;
         return -1;
     }
-    return REAL(int (*)(int), "fsync")(fd);
+    return traced_sync("fsync", fd);
 }
 
 int rename(const char *from, const char *to)
@@ -219,7 +242,10 @@ int rename(const char *from, const char *to)
         errno = EIO;
         return -1;
     }
-    return REAL(int (*)(const char *, const char *), "rename")(from, to);
+    if (REAL(int (*)(const char *, const char *), "rename")(from, to) != 0)
+        return -1;
+    trace("rename", to);
+    return 0;
 }
 
 static int broken_open(const char *path, int flags)

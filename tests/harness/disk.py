@@ -25,6 +25,8 @@ class Disk:
         self._fault, self._hang, self._journal = (Path(server.home, name) for name in ('fault', 'hang', 'journal'))
         self._slow = Path(server.home, 'slow')
         self._read_hang = server.env['ZK_READ_HANG_FILE'] = Path(server.home, 'read-hang')
+        self._trace = server.env['ZK_TRACE_FILE'] = Path(server.home, 'trace')
+        self._server = server
         server.env.update(LD_PRELOAD=library(), ZK_FAULT_FILE=self._fault, ZK_HANG_FILE=self._hang, ZK_SLOW_FILE=self._slow,
                           ZK_DISK_JOURNAL=self._journal if journal else None)
 
@@ -61,6 +63,16 @@ class Disk:
             yield lambda: self._read_hang.stat().st_size > 0
         finally:
             self._read_hang.unlink()
+
+    def start_trace(self):
+        self._trace.touch()
+
+    def trace(self):
+        """The syncs and renames of the configuration and its directory since start_trace: (call, thread, file name)."""
+        config = Path(self._server.config_path).resolve()
+        calls = (line.split(' ', 2) for line in self._trace.read_text().split('\n')[:-1])
+        return [(call, thread, Path(path).name) for call, thread, path in calls
+                if Path(path) == config.parent or Path(path).name.startswith(config.name)]
 
     def synced_directories(self):
         """Needs JOURNAL."""

@@ -8,6 +8,7 @@
 #include <apr_strings.h>
 
 #include "config/config.h"
+#include "config/draft.h"
 #include "config/survey.h"
 
 #define LIST                                                                                       \
@@ -222,7 +223,72 @@ static void a_secure_port_must_agree_with_its_key(void)
     CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "is different from secure client address found in dynamic file"));
 }
 
+/* A draft of list 6 for a configuration with list 5. */
+static zk_config_draft_t *begin_draft(void)
+{
+    const zk_server_list_t *list = zk_test_servers(LIST "version=6");
+    zk_config_draft_t *draft;
+    zk_config_t *config;
+
+    zk_test_write_text(zk_test_path("zoo.cfg.dynamic.5"), LIST);
+    load(apr_pstrcat(zk_test_pool(), "dynamicConfigFile=", zk_test_path("zoo.cfg.dynamic.5"), "\n", NULL));
+    config = load_again();
+    draft = zk_config_draft_begin(config, config->servers, list, list, zk_test_pool());
+    CU_ASSERT_PTR_NOT_NULL_FATAL(draft);
+    return draft;
+}
+
+/* Try to commit DRAFT as the list TEXT, and return the version with which the server would start. */
+static int64_t finish_draft(zk_config_draft_t *draft, const char *text)
+{
+    bool is_committed = zk_config_draft_commit(draft, zk_test_servers(LIST "version=5"), zk_test_servers(text));
+
+    zk_config_draft_end(&draft);
+    CU_ASSERT_EQUAL(zk_test_exists(zk_test_path("zoo.cfg.dynamic.6")), is_committed);
+    CU_ASSERT_FALSE(zk_test_exists(zk_test_path("zoo.cfg.dynamic.tmp")));
+    CU_ASSERT_EQUAL(load_again()->next_servers->version, 6);
+    CU_ASSERT_EQUAL(zk_config_save_next(load_again(), NULL, zk_test_pool(), &note), APR_SUCCESS);
+    return load_again()->servers->version;
+}
+
+static void a_draft_is_used_only_for_its_list_and_its_zoo_cfg(void)
+{
+    zk_config_draft_t *draft = begin_draft();
+
+    zk_test_write_text(zk_test_path("zoo.cfg"), apr_pstrcat(zk_test_pool(), text_of("zoo.cfg"), "# edited\n", NULL));
+    CU_ASSERT_EQUAL(finish_draft(draft, LIST "version=6"), 5);
+    CU_ASSERT_EQUAL(finish_draft(begin_draft(), LIST "version=7"), 5);
+    CU_ASSERT_EQUAL(finish_draft(begin_draft(), LIST "server.3=c:1:2\nversion=6"), 5);
+    CU_ASSERT_EQUAL(finish_draft(begin_draft(), LIST "version=6"), 6);
+}
+
+static void a_draft_never_overwrites_a_list(void)
+{
+    const zk_server_list_t *list = zk_test_servers(LIST "version=6");
+
+    CU_ASSERT_EQUAL(finish_draft(begin_draft(), LIST "version=6"), 6);
+    CU_ASSERT_PTR_NULL(zk_config_draft_begin(load_again(), list, list, NULL, zk_test_pool()));
+    CU_ASSERT_EQUAL(load_again()->servers->count, 2);
+}
+
+static void an_incomplete_proposed_list_has_no_effect(void)
+{
+    static const char text[] = LIST "version=6";
+
+    CU_ASSERT_EQUAL(finish_draft(begin_draft(), LIST "version=7"), 5);
+    for (size_t size = 0; size < strlen(text); size++) {
+        const zk_server_list_t *next;
+
+        zk_test_write_text(zk_test_path("zoo.cfg.dynamic.next"), apr_pstrmemdup(zk_test_pool(), text, size));
+        next = load_again()->next_servers;
+        CU_ASSERT(next == NULL || next->version == 0);
+    }
+}
+
 static const zk_test_t tests[] = {
+    {"a draft is used only for its list and its zoo.cfg", a_draft_is_used_only_for_its_list_and_its_zoo_cfg},
+    {"a draft never overwrites a list", a_draft_never_overwrites_a_list},
+    {"an incomplete proposed list has no effect", an_incomplete_proposed_list_has_no_effect},
     {"a secure port must agree with its key", a_secure_port_must_agree_with_its_key},
     {"the key of a secure port follows the line and outlasts it",
      the_key_of_a_secure_port_follows_the_line_and_outlasts_it},

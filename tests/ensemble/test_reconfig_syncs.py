@@ -1,0 +1,50 @@
+"""Tests that a reconfiguration syncs the configuration in a safe order, and that clients do not wait for those syncs."""
+
+import contextlib
+from pathlib import Path
+
+import pytest
+
+from ensemble.lists import Reconfigurable, list_version
+from harness import wire as w
+from harness.client import Client
+from harness.disk import Disk
+from harness.network import free_port
+from harness.waiting import wait_for
+
+pytestmark = pytest.mark.apart  # the archive and the audit log would share the traced directory
+
+
+def test_members_serve_reads_while_they_sync_a_server_list(ours):
+    ensemble = Reconfigurable([ours] * 2, cfg={'syncLimit': '7200'})
+    disks = {member: Disk(member) for member in ensemble}
+    leader = ensemble.start().leader()
+    admin, readers = Client(leader).authenticate(), [Client(member) for member in ensemble]
+    leader.port = free_port()
+    with contextlib.ExitStack() as stack:
+        for disk in disks.values():
+            disk.start_trace()
+            stack.enter_context(disk.hangs())
+        admin.send(w.request(1, w.RECONFIG, w.reconfig(ensemble.line(leader.sid))))
+        wait_for(lambda: all(disk.trace() for disk in disks.values()), 'the sync of each directory, which does not hang')
+        assert all(reader.exists('/') for reader in readers)
+    ensemble.wait_for_list()
+    for member, disk in disks.items():
+        config = Path(member.config_path)
+        wait_for(lambda disk=disk: len(disk.trace()) >= 6, 'the last sync')
+        directory, *files, rename, last = disk.trace()
+        assert directory == last == ('sync', 'background', config.parent.name)
+        assert sorted(files) == [('sync', 'background', f'{config.name}.dynamic.{end}') for end in (list_version(member), 'next', 'tmp')]
+        assert rename == ('rename', 'main', config.name)
+
+
+def test_a_member_that_cannot_recover_with_the_old_list_syncs_before_it_responds(ours):
+    ensemble = Reconfigurable([ours] * 2, cfg={'syncLimit': '7200', 'standaloneEnabled': 'false'})
+    disks = {member: Disk(member) for member in ensemble}
+    leader = ensemble.start().leader()
+    ensemble.wait_for_list()
+    admin = Client(leader).authenticate()
+    disks[leader].start_trace()
+    disks[leader].slow_down()
+    admin.do(w.RECONFIG, w.reconfig(leaving=str(ensemble.followers()[0].sid)))
+    assert [call for call, _, _ in disks[leader].trace()] == ['sync'] * 4 + ['rename', 'sync']
