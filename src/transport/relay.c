@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include "transport/socket.h"
+
 /* A longer answer is written by the thread in any case. */
 #define SINGLE_BYTES_MAX ((size_t)4 * 1024)
 
@@ -28,20 +30,37 @@ static void count_written(zk_relayed_t *conn, size_t size)
     relay->copied_total -= size;
 }
 
-/* If the only order of BATCH is to send a little on a plain socket, write it here: that costs no more than
- * to wake the thread, and the answer leaves earlier.  Returns whether nothing is left to order. */
+/* Write to the real stream of CONN.  A layer has state, so it is used only after its handshake, and only while its
+ * thread is idle. */
+static apr_status_t send_directly(zk_relayed_t *conn, const uint8_t *bytes, size_t *size)
+{
+    zk_relay_thread_t *thread = conn->user.thread;
+    apr_status_t rv = APR_EAGAIN;
+
+    if (conn->layer->inner == NULL)
+        return zk_socket_send(conn->user.socket, bytes, size);
+    if (!conn->user.is_proved || apr_thread_mutex_trylock(thread->lock) != APR_SUCCESS)
+        return APR_EAGAIN;
+    if (!conn->own.is_broken)
+        rv = zk_stream_send(&conn->own.stream, bytes, size);
+    if (thread->spares.count == 0) /* without orders, no batch returns to the thread */
+        zk_relay_batch_give(&thread->spares, zk_relay_batch_get(&thread->relay->spares));
+    apr_thread_mutex_unlock(thread->lock);
+    return rv;
+}
+
+/* If the only order of BATCH is a small write, do it here: that costs less than waking the thread, and the response
+ * leaves earlier.  Returns whether nothing is left to order. */
 static bool send_single(zk_relay_batch_t *batch)
 {
     zk_relay_item_t *item = (void *)zk_buffer_bytes(&batch->items);
     zk_relayed_t *conn = item->conn;
-    zk_stream_t plain = {.socket = conn->user.socket, .is_open = true};
     size_t taken = item->size;
     size_t left;
 
-    if (item->what != ZK_ORDER_SEND || taken > SINGLE_BYTES_MAX || conn->layer->inner != NULL ||
-        !zk_relay_batch_is_single(batch) ||
+    if (item->what != ZK_ORDER_SEND || taken > SINGLE_BYTES_MAX || !zk_relay_batch_is_single(batch) ||
         conn->user.sent - atomic_load(&conn->written) != taken ||
-        zk_stream_send(&plain, zk_relay_item_bytes(item), &taken) != APR_SUCCESS)
+        send_directly(conn, zk_relay_item_bytes(item), &taken) != APR_SUCCESS)
         return false; /* an error is for the thread to find */
     count_written(conn, taken);
     left = item->size - taken;

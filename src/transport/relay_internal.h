@@ -10,11 +10,12 @@
  *   user    <- reports of all threads, bounded - thread
  *
  * Invariants
- *   1. Each side touches only its own part of a connection, and `written`.
+ *   1. Each side touches only its own part of a connection, and `written`.  As the one exception, the user may write
+ *      to the thread's stream while it holds that thread's lock.
  *   2. The descriptor is closed by the thread, after the user has closed the stream.
  *   3. The report CLOSED is the last one about a connection; only then is its memory used again.
- *   4. Neither side ever waits for the other.  While the queue of reports is full, a thread reads no
- *      sockets; while a thread has much left to write, the user makes no more answers
+ *   4. The user never waits for a thread, and a thread waits at most for that one write.  While the queue of reports
+ *      is full, a thread reads no sockets; while a thread has much left to write, the user makes no more answers
  *      (zk_relay_is_behind). */
 #ifndef ZK_TRANSPORT_RELAY_INTERNAL_H
 #define ZK_TRANSPORT_RELAY_INTERNAL_H
@@ -23,6 +24,7 @@
 
 #include <stdatomic.h>
 #include <apr_portable.h>
+#include <apr_thread_mutex.h>
 
 #include "base/buffer.h"
 #include "base/compiler.h"
@@ -111,6 +113,7 @@ typedef struct zk_relay_thread {
     apr_pool_t *pool; /* used by this thread only, once it runs */
     apr_pollset_t *pollset;
     zk_queue_t *orders;
+    apr_thread_mutex_t *lock;        /* of its streams and spare batches */
     zk_relay_batch_t *unsent_orders; /* the user's; NULL: none */
     zk_relayed_t *free;              /* the user's: connections to use again */
     char gap[ZK_CACHE_LINE_BYTES];   /* the rest is the thread's own, but for the last */

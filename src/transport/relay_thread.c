@@ -83,6 +83,7 @@ static void take_orders(zk_relay_thread_t *thread)
     while (zk_queue_take_some(thread->orders, &taken, 1) > 0) {
         zk_relay_batch_t *batch = taken;
 
+        apr_thread_mutex_lock(thread->lock);
         zk_relay_expect(batch);
         while ((item = zk_relay_batch_take(batch)) != NULL) {
             if (item->what == ZK_ORDER_STOP)
@@ -91,6 +92,7 @@ static void take_orders(zk_relay_thread_t *thread)
                 zk_relay_carry_out(item);
         }
         zk_relay_batch_give(&thread->spares, batch);
+        apr_thread_mutex_unlock(thread->lock);
         count_off_written(thread);
         count_off(&thread->relay->queued, &thread->taken);
     }
@@ -151,6 +153,7 @@ static void wait_and_serve(zk_relay_thread_t *thread)
     sleeps = thread->pending == NULL && zk_queue_sleep(thread->orders);
     if (zk_poll(thread->pollset, sleeps ? -1 : 0, &count, &found) != APR_SUCCESS)
         count = 0;
+    apr_thread_mutex_lock(thread->lock);
     serve_pending(thread);
     for (apr_int32_t i = 0; i < count; i++) {
         zk_relayed_t *conn = found[i].client_data;
@@ -162,6 +165,7 @@ static void wait_and_serve(zk_relay_thread_t *thread)
     }
     if (handshakes > 0)
         serve_handshakes(found, count);
+    apr_thread_mutex_unlock(thread->lock);
 }
 
 static void run(void *baton)
@@ -198,6 +202,8 @@ apr_status_t zk_relay_thread_start(zk_relay_thread_t *thread)
                             APR_POLLSET_WAKEABLE | APR_POLLSET_NOCOPY);
     if (rv == APR_SUCCESS)
         rv = zk_queue_create(&thread->orders, ORDERS_MAX, wake, thread->pollset, thread->pool);
+    if (rv == APR_SUCCESS)
+        rv = apr_thread_mutex_create(&thread->lock, APR_THREAD_MUTEX_DEFAULT, thread->pool);
     if (rv == APR_SUCCESS)
         rv = plat_thread_start(&thread->thread, run, thread);
     if (rv != APR_SUCCESS)
