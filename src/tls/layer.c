@@ -29,7 +29,8 @@ static zk_tls_side_t *side_of(const zk_stream_t *stream)
 
     side->socket = stream->socket;
     side->is_drained = false;
-    ERR_clear_error();
+    if (ERR_peek_error() != 0) /* clearing visits every slot, even of an empty queue */
+        ERR_clear_error();
     return side;
 }
 
@@ -249,7 +250,8 @@ static apr_status_t receive(zk_stream_t *stream, void *bytes, size_t *size)
     if (rv == APR_SUCCESS && side->is_plain)
         return receive_plain(stream, side, bytes, size);
     *size = 0;
-    while (rv == APR_SUCCESS && *size < wanted) {
+    stream->read_events = rv == APR_SUCCESS ? APR_POLLIN : stream->read_events;
+    while (rv == APR_SUCCESS && *size < wanted && (*size == 0 || !side->is_drained || SSL_has_pending(side->ssl))) {
         int result = SSL_read_ex(side->ssl, (char *)bytes + *size, wanted - *size, &got);
 
         if (result == 1)
