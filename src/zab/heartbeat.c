@@ -437,11 +437,13 @@ static bool decode_leaders_beat(const zk_zab_t *zab, beat_t *beat, zk_str_t data
 
 /* Take BEAT, from either link, and return the answer.  A congested link still delivers copies of old heartbeats after
  * the leader has stalled.  They must not hide the stall from witness.c, nor from the leader, which measures it by the
- * stamps of the answers. */
+ * stamps of the responses. */
 static beat_t take_beat(zk_zab_t *zab, const beat_t *beat)
 {
     zk_heartbeat_t *heartbeat = &zab->heartbeat;
     uint8_t flags = zab->is_observer_master && find_plain(zab) != NULL ? HAS_PLAIN_OBSERVERS : 0;
+    /* Without BEAT, because the bypass can be one heartbeat ahead of a fast link, also after a long stall. */
+    int64_t lag_ms = heartbeat->leader_stamp - heartbeat->link_stamp;
 
     if (beat->stamp > heartbeat->leader_stamp || heartbeat->renewals == 0 || ZK_MUTATION(late_heartbeat_hides_stall))
         heartbeat->beat_ms = zab->now_ms;
@@ -454,10 +456,7 @@ static beat_t take_beat(zk_zab_t *zab, const beat_t *beat)
         heartbeat->postpones = (beat->flags & POSTPONES) != 0;
     }
     if (confirm(zab, ZK_MUTATION(old_heartbeat_confirms) ? zab->now_ms : heartbeat->greeted_ms + beat->answer)) {
-        /* The bypass can be one heartbeat ahead of a fast link.  Only confirmations count, because TCP also holds back
-         * the quorum link of a leader that receives nothing. */
-        int64_t lag_ms = beat->stamp - heartbeat->link_stamp - zk_heartbeat_interval_ms(zab);
-
+        /* Only confirmations count, because TCP also holds back the quorum link of a leader that receives nothing. */
         heartbeat->link_lag_ms = lag_ms > 0 ? lag_ms : 0;
         zk_silence_confirmed(zab);
     }
