@@ -103,7 +103,7 @@ apr_status_t zk_config_compose(zk_config_texts_t *texts, const zk_config_t *conf
                                const zk_server_list_t *servers, apr_pool_t *pool, zk_note_t *note);
 /* The absolute path of zoo.cfg.dynamic.END. */
 const char *zk_config_dynamic_path(const zk_config_t *config, const char *end, apr_pool_t *pool);
-/* The lines of LIST in order of their bytes, without a line feed after the last one. */
+/* The lines of LIST in order of their bytes and then its version, without a final line feed. */
 const char *zk_config_list_text(const zk_server_list_t *list, bool with_version, apr_pool_t *pool);
 
 /* Read the list that zk_config_save_next wrote, if there is one. */

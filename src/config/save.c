@@ -53,9 +53,17 @@ static apr_status_t write_list(const zk_config_t *config, const char *path, cons
     return rv;
 }
 
+static bool is_version(const char *line)
+{
+    return strncmp(line, "version=", 8) == 0;
+}
+
+/* The version comes last, also after weights, so that an incomplete file has none. */
 static int compare_lines(const void *a, const void *b)
 {
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
+    const char *first = *(const char *const *)a, *second = *(const char *const *)b;
+
+    return is_version(first) != is_version(second) ? is_version(first) - is_version(second) : strcmp(first, second);
 }
 
 const char *zk_config_list_text(const zk_server_list_t *list, bool with_version, apr_pool_t *pool)
@@ -66,7 +74,7 @@ const char *zk_config_list_text(const zk_server_list_t *list, bool with_version,
     char *line;
 
     for (line = apr_strtok(text, "\n", &state); line != NULL; line = apr_strtok(NULL, "\n", &state))
-        if (with_version || strncmp(line, "version=", 8) != 0)
+        if (with_version || !is_version(line))
             APR_ARRAY_PUSH(lines, const char *) = line;
     qsort(lines->elts, (size_t)lines->nelts, sizeof(const char *), compare_lines);
     return apr_array_pstrcat(pool, lines, '\n');

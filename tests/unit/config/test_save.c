@@ -273,9 +273,12 @@ static void a_draft_never_overwrites_a_list(void)
 
 static void an_incomplete_proposed_list_has_no_effect(void)
 {
-    static const char text[] = LIST "version=6";
+    const zk_server_list_t *list = zk_test_servers(LIST "group.1=1:2\nweight.1=2\nweight.2=3\nversion=6");
+    const char *text;
 
     CU_ASSERT_EQUAL(finish_draft(begin_draft(), LIST "version=7"), 5);
+    CU_ASSERT_EQUAL(zk_config_save_next(load_again(), list, zk_test_pool(), &note), APR_SUCCESS);
+    text = text_of("zoo.cfg.dynamic.next");
     for (size_t size = 0; size < strlen(text); size++) {
         const zk_server_list_t *next;
 
