@@ -5,6 +5,7 @@
 #include <stdatomic.h>
 #include <string.h>
 
+#include "base/compiler.h"
 #include "base/plat.h"
 #include "lib/test_layer.h"
 #include "lib/zk_test.h"
@@ -443,7 +444,51 @@ static void the_user_learns_what_the_handshake_proved_and_why_it_failed(void)
     known = NULL;
 }
 
+/* ---- writes by the user ---- */
+
+static ZK_THREAD_LOCAL bool is_user;
+static size_t direct_writes;
+
+/* Of the user's three bytes, the socket accepts none, one, two and then all. */
+static apr_status_t send_partly(zk_stream_t *stream, const void *bytes, size_t *size)
+{
+    if (is_user)
+        *size = direct_writes++;
+    return *size == 0 ? APR_EAGAIN : apr_socket_send(stream->socket, bytes, size);
+}
+
+static void the_thread_completes_a_small_write_that_the_user_has_begun(void)
+{
+    static const zk_layer_t layer = {slow_begin, slow_end,   slow_receive, send_partly, slow_end,
+                                     slow_close, slow_proof, slow_failure, NULL};
+    end_t *end = open_end(0, zk_relay_layer(relay, &layer, NULL, NULL));
+    int64_t deadline = zk_test_deadline();
+
+    is_user = true;
+    direct_writes = 0;
+    apr_socket_timeout_set(end->other, apr_time_from_msec(ZK_TEST_WAIT_MS));
+    send_plain(end, ".");
+    wait_for(end, APR_POLLIN);
+    while (direct_writes < 4 && zk_test_is_before(deadline)) {
+        size_t size = 3;
+
+        apr_sleep(1000); /* a busy thread keeps the write for itself */
+        CU_ASSERT_EQUAL(zk_stream_send(&end->stream, "abc", &size), APR_SUCCESS);
+        zk_relay_flush(relay);
+        for (const char *expected = "abc"; *expected != '\0'; expected++) {
+            char byte;
+
+            size = 1;
+            CU_ASSERT_EQUAL_FATAL(apr_socket_recv(end->other, &byte, &size), APR_SUCCESS);
+            CU_ASSERT_EQUAL(byte, *expected);
+        }
+    }
+    CU_ASSERT_EQUAL(direct_writes, 4);
+}
+
 static const zk_test_t tests[] = {
+    {"the thread completes a small write that the user has begun",
+     the_thread_completes_a_small_write_that_the_user_has_begun},
     {"unread input is reported again until it is read",
      unread_input_is_reported_again_until_it_is_read},
     {"the user is woken for whole messages only", the_user_is_woken_for_whole_messages_only},
