@@ -54,7 +54,7 @@ def test_a_power_failure_that_keeps_later_pages_needs_no_operator(build, server,
     assert '/late6' in run(build.tool, 'txnlog', log.with_name('log-1.torn'), code=1).stdout
 
 
-def test_three_members_elect_a_leader_after_that_power_failure(ensemble):
+def lose_a_page_on_all(ensemble, start=None):
     Client(ensemble.leader())
     for member in ensemble:  # the first sync of each log must not cover the lost records
         wait_for(marker(member).exists, 'the first sync')
@@ -63,7 +63,17 @@ def test_three_members_elect_a_leader_after_that_power_failure(ensemble):
         wait_for(lambda member=member: b'/late6' in head(member), 'the last record')
     ensemble.kill_all()
     for member in ensemble:
-        zero(member)
+        zero(member, start)
+
+
+def truncate_as_advised(build, log, message):
+    zxid = re.search(r'zktool txnlog -c -z 0x(\w+)', message)[1]
+    run(build.tool, 'txnlog', '-c', '-z', '0x' + zxid, log)
+    Path(f'{log}.chopped{int(zxid, 16)}').replace(log)
+
+
+def test_three_members_elect_a_leader_after_that_power_failure(ensemble):
+    lose_a_page_on_all(ensemble)
     ensemble.start()
     assert [names(member) for member in ensemble] == [['kept', 'zookeeper']] * 3
 
@@ -79,11 +89,26 @@ def test_a_zeroed_page_is_left_to_the_operator_even_after_a_power_failure(build,
     marker(server).write_bytes(recorded)
     log = zero(server, PAGE)
     damaged = log.read_bytes()
-    zxid = re.search(r'zktool txnlog -c -z 0x(\w+)', server.start_refused()[1])[1]
+    message = server.start_refused()[1]
     assert log.read_bytes() == damaged
-    run(build.tool, 'txnlog', '-c', '-z', '0x' + zxid, log)
-    log.with_name('log.1.chopped' + zxid).replace(log)
+    truncate_as_advised(build, log, message)
     assert names(server.start()) == ['kept', *['late0'] * (size < PAGE), 'zookeeper']
+
+
+def test_the_manual_restores_an_ensemble_whose_logs_all_have_a_zeroed_page(build, ensemble):
+    lose_a_page_on_all(ensemble, PAGE)
+    for member in ensemble:
+        member.launch()
+    for member in ensemble:
+        member.wait_for_log('is damaged')
+        wait_for(marker(member).with_name('paddock.novote').exists, 'the loss of the vote')
+    for member in ensemble:
+        member.stop()
+        checked = run(build.tool, 'check', member.data_dir, code=2)
+        truncate_as_advised(build, data_files.logs(member)[-1], checked.stdout)
+        marker(member).with_name('paddock.novote').unlink()
+    ensemble.start()
+    assert [names(member) for member in ensemble] == [['kept', 'late0', 'zookeeper']] * 3
 
 
 def test_all_tools_report_a_zeroed_page(build, server, folder):
