@@ -23,7 +23,7 @@ from pathlib import Path
 from bench import ensemble, loads, production, tls
 from harness.network import free_port
 
-NAMES = {"paddock": "Paddock", "before": "Paddock before", "java": "ZooKeeper", "netty": "ZooKeeper with Netty",
+NAMES = {"paddock": "Paddock", "before": "Paddock before", "java": "ZooKeeper", "netty": "ZooKeeper, tuned",
          "etcd": "etcd", "redis": "Redis", "ceiling": "stub server"}
 START_SECONDS = 30
 LEAD_IN_SECONDS = 0.2  # not measured: connections open, and a suspended server resumes
