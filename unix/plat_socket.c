@@ -2,6 +2,7 @@
 #include "base/plat.h"
 
 #include <errno.h>
+#include <netinet/in.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
 
@@ -12,6 +13,20 @@
 void plat_socket_connects_locally(apr_socket_t *socket)
 {
     (void)socket;
+}
+
+void plat_socket_limit_backoff(apr_socket_t *socket)
+{
+#ifdef __linux__
+    enum { RTO_MAX_MS = 44 }; /* TCP_RTO_MAX_MS, which older headers lack */
+    const int limit_ms = 1000;
+    apr_os_sock_t descriptor = -1;
+
+    apr_os_sock_get(&descriptor, socket);
+    (void)setsockopt(descriptor, IPPROTO_TCP, RTO_MAX_MS, &limit_ms, sizeof(limit_ms));
+#else
+    (void)socket;
+#endif
 }
 
 bool plat_socket_reuse_steals(void)

@@ -29,6 +29,11 @@ void plat_socket_connects_locally(apr_socket_t *socket)
     (void)WSAIoctl(handle, _WSAIOW(IOC_VENDOR, 17), &none, sizeof(none), NULL, 0, &bytes, NULL, NULL);
 }
 
+void plat_socket_limit_backoff(apr_socket_t *socket)
+{
+    (void)socket;
+}
+
 bool plat_socket_reuse_steals(void)
 {
     return true;

@@ -28,6 +28,7 @@
 #include <string.h>
 
 #include "base/log.h"
+#include "base/plat_connect.h"
 
 enum { OUTPUT_BYTES_MAX = 16 * 1024 }; /* of a link, plus one message */
 
@@ -211,6 +212,7 @@ zk_election_link_t *zk_election_link_make(zk_peers_t *peers, zk_stream_t stream,
         zk_free(link);
         return NULL;
     }
+    plat_socket_limit_backoff(stream.socket); /* after a short partition, heartbeats on this link renew the leases */
     peers->newcomers++;
     link->next = peers->election_links;
     peers->election_links = link;

@@ -7,6 +7,7 @@ each round the ensemble must recover by itself; the whole history must be linear
 import contextlib
 import itertools
 import random
+import re
 import sysconfig
 import threading
 import time
@@ -21,6 +22,7 @@ from harness import cleanup, options, wire as w
 from harness.client import Client
 from harness.ensemble import Ensemble
 from harness.network import HUB, Hosts
+from harness.processes import run
 from harness.server import LEADER
 from harness.trees import same_tree
 from harness.waiting import PATIENCE, let_pass, wait_for
@@ -216,3 +218,18 @@ def test_the_history_is_linearizable_and_the_ensemble_recovers_from_every_fault(
     assert [porcupine.verdict(register) for register in registers] == ['Ok'] * len(registers)
     plant_a_stale_read(registers[0])
     assert porcupine.verdict(registers[0]) == 'Illegal'
+
+
+@pytest.mark.root
+@pytest.mark.skipif(not Path('/proc/sys/net/ipv4/tcp_rto_max_ms').exists(), reason='needs Linux 6.15')
+def test_election_links_retransmit_every_second_during_a_partition(ours):
+    ensemble = Ensemble([ours] * 3, network=Hosts(3), cfg={'tickTime': 2000, 'syncLimit': 30, 'leaderTimeoutMs': None}).start()
+    follower = steps.other_voters(ensemble)[0]
+    ports = ' or '.join(f'{end} = :{member.election_port}' for member in ensemble for end in ('sport', 'dport'))
+    ensemble.network.cut_only(follower.sid, [sid for sid in SIDS if sid != follower.sid])
+
+    def intervals_after_three_attempts():
+        listed = run(*follower.prefix, 'ss', '-Htni', 'state', 'established', f'( {ports} )').stdout
+        return [float(interval) for interval, backoff in re.findall(r'rto:(\S+) backoff:(\d+)', listed) if int(backoff) >= 3]
+
+    assert max(wait_for(intervals_after_three_attempts, 'three retransmissions')) <= 1000
