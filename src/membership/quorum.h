@@ -11,6 +11,9 @@
 
 #include "membership/server_list.h"
 
+/* zktool force-new-ensemble skips at least this many epochs, which tells the old voters that no quorum has agreed. */
+#define ZK_FORCED_EPOCH_STEP 2000
+
 /* Place of voter SID, or -1: observers and unknown servers have no vote. */
 int32_t zk_quorum_place(const zk_server_list_t *list, int64_t sid);
 

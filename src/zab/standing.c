@@ -18,6 +18,7 @@
 
 #include "base/log.h"
 #include "base/mutation.h"
+#include "membership/quorum.h"
 #include "wire/health.h"
 #include "zab/machine.h"
 
@@ -66,9 +67,8 @@ static void protect_data(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 
 void zk_standing_lose_vote(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
-    enum { FORCED_EPOCHS_MIN = 15 }; /* zktool force-new-ensemble skips at least 20, and usually thousands */
-
-    if (zk_zxid_epoch(zab->voters.servers->version) - zab->current_epoch > FORCED_EPOCHS_MIN)
+    /* Only half, because the survivor may have missed some of this server's epochs. */
+    if (zk_zxid_epoch(zab->voters.servers->version) - zab->current_epoch > ZK_FORCED_EPOCH_STEP / 2)
         protect_data(zab, outputs);
 }
 

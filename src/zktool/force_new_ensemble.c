@@ -209,7 +209,7 @@ static apr_status_t write_config(const last_member_t *survivor, const zk_server_
 static apr_status_t apply(const last_member_t *survivor, zk_note_t *note)
 {
     apr_pool_t *pool = survivor->pool;
-    int64_t epoch = zk_new_epoch_at(survivor->known_epoch, plat_wall_ms());
+    int64_t epoch = zk_new_epoch_at(survivor->known_epoch + ZK_FORCED_EPOCH_STEP, plat_wall_ms());
     zk_server_list_t *list = make_list(survivor->config, (epoch << 32) + 1, pool);
     /* Unlike zk_epoch_save, this keeps the file's owner when root runs the command. */
     apr_status_t rv = zk_file_write(apr_pstrcat(pool, zk_store_snapshot_dir(survivor->store), "/acceptedEpoch", NULL),

@@ -5,6 +5,7 @@ from pathlib import Path
 
 import pytest
 
+from harness import wire as w
 from harness.client import Client
 from harness.ensemble import Ensemble
 from harness.network import Hosts
@@ -91,12 +92,32 @@ def test_an_old_member_without_further_writes_returns_by_itself(build):
     assert Client(two.start(keep_config=True)).exists('/new')
 
 
+def test_a_voter_that_a_quorum_has_demoted_returns_by_itself_after_many_elections(build):
+    one, two, three = ensemble = start_with_data(Ensemble([build.server] * 3, cfg={'reconfigEnabled': 'true'}))
+    ensemble.kill_all()
+    for member in two, three:
+        Path(member.data_dir, 'version-2/acceptedEpoch').write_text('500')
+    with Client(start_again(ensemble, [2, 3])[2]) as client:
+        client.authenticate().do(w.RECONFIG, w.reconfig(f'server.1={one.server_line()}:observer;{one.address}'))
+        client.create('/new')
+    ensemble.wait_for_same_zxid()
+    ensemble.kill_all()
+    for member in start_again(ensemble, [2, 3]).up():
+        member.stop()  # finishes the snapshot of its start
+        for log in Path(member.home).rglob('log.*'):  # now nothing proves that the histories agree
+            log.unlink()
+    start_again(ensemble, [2, 3])
+    one.launch(keep_config=True)
+    wait_for(lambda: one.role() or 'Refusal: ' in one.word('srvr'), 'a join or a refusal', ignore=OSError)
+    assert one.role() == 'observer'
+
+
 def test_an_observer_can_be_the_survivor(build):
     ensemble = start_with_data(Ensemble([build.server] * 3, observers=[3], cfg={'group.1': '1:2'}), 3)
     ensemble.kill_all()
     assert 'groups and weights' in force(build, ensemble[3], '--yes', '--above', hex(2000000 << 32))
     assert Client(ensemble[3].start(keep_config=True)).get('/kept') == b'x'
-    assert ensemble[3].zxid() >> 32 > 2000000
+    assert ensemble[3].zxid() >> 32 > 2002000
 
 
 def test_nothing_changes_without_consent_or_while_a_member_is_reachable(build):
