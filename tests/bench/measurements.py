@@ -16,7 +16,7 @@ from bench import capacity, ensemble, fairness, loads, pauses, scale, shapes, sn
 from harness.disruptions import DISRUPTIONS
 
 ZOOKEEPERS = ("paddock", "before", *loads.JVMS)
-WITH_TLS = ("paddock", "before", "java")  # TLS requires Netty, so there is no other factory to try
+WITH_TLS = ("paddock", "before", "java")  # TLS requires Netty, so ZooKeeper runs only once
 ALL = (*ZOOKEEPERS, "etcd", "redis")
 OURS = ("paddock", "before")
 READS, WRITES, MIX = (["--mix", shares] for shares in ("get=1", "set=1", "get=9,set=1"))
@@ -276,9 +276,9 @@ def production():
         return {"load": server.load(MIX, 2 * server.place.seconds, 0.5, FIXED_RATE)}
 
     start = servers_of(systems.Production)
-    yield turns_of("production: reads", ZOOKEEPERS, READS, start, workload=READS)
-    yield Measurement("production: fixed rate", ZOOKEEPERS, at_fixed_rate, start=start, workload=MIX)
-    yield turns_of("production: writes", ZOOKEEPERS, WRITES, start, workload=WRITES)
+    yield turns_of("production: reads", WITH_TLS, READS, start, workload=READS)
+    yield Measurement("production: fixed rate", WITH_TLS, at_fixed_rate, start=start, workload=MIX)
+    yield turns_of("production: writes", WITH_TLS, WRITES, start, workload=WRITES)
 
 
 def around_kill(place, system):

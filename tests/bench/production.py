@@ -6,7 +6,7 @@ import base64
 import hashlib
 from pathlib import Path
 
-from bench import ensemble, loads
+from bench import ensemble
 from harness import certificates
 from harness.network import free_port
 
@@ -24,9 +24,9 @@ def new_ensemble(kind, authority):
     archive.mkdir()
     for member in members:
         certificates.with_tls(member, authority)
-        if kind == loads.NETTY:  # TLS always uses Netty, so this second ZooKeeper tries its bundled BoringSSL
-            member.cfg["ssl.sslProvider"] = "OPENSSL"
-        if not member.is_java:
+        if member.is_java:
+            member.cfg["ssl.sslProvider"] = "OPENSSL"  # its bundled BoringSSL is faster than the JDK's TLS
+        else:
             member.cfg.update({"enforce.auth.digestUsers": users, "archive.dir": archive,
                                "metricsProvider.className": "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider",
                                "metricsProvider.httpHost": member.host, "metricsProvider.httpPort": free_port()})

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from bench import capacity, loads, scale, shapes, threads
 from bench.measurements import FLOODS, MEASUREMENTS, threads_name
 from bench.systems import NAMES
+from bench.warmup import compiler_percent
 from harness.disruptions import DISRUPTIONS
 
 COLUMNS = ("paddock", "before", "java", "etcd", "redis")
@@ -293,13 +294,10 @@ def cpu_shares(results):
     def generator(load):
         return 100 * load["generator_us"] / (load["generator_us"] + load["servers_us"])
 
-    def compiler(load):
-        return 100 * sum(us for thread, us in load["cpu_us"].items() if "Compiler" in thread) / load["servers_us"]
-
     percent = "{:.0f} %".format
     columns = {"per second": ("rate", rounded), "p99 latency": ("p99_us", time_us), "CPU per request: servers": ("servers_us", time_us),
                "load generator": ("generator_us", time_us), "its share of both": (generator, percent),
-               "JIT compiler's share of the servers": (compiler, percent)}
+               "JIT compiler's share of the servers": (compiler_percent, percent)}
     return markdown(["", "system", *columns], [
         [one.name, NAMES[system], *(text(value(results, one.name, system, "load", figure)) for figure, text in columns.values())]
         for one in MEASUREMENTS if one.workload for system in one.systems if values(results, one.name, system, "load")])

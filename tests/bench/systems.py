@@ -20,10 +20,10 @@ import time
 import urllib.request
 from pathlib import Path
 
-from bench import ensemble, loads, production, tls
+from bench import ensemble, loads, production, tls, warmup
 from harness.network import free_port
 
-NAMES = {"paddock": "Paddock", "before": "Paddock before", "java": "ZooKeeper", "netty": "ZooKeeper, tuned",
+NAMES = {"paddock": "Paddock", "before": "Paddock before", "java": "ZooKeeper", "netty": "ZooKeeper with Netty",
          "etcd": "etcd", "redis": "Redis", "ceiling": "stub server"}
 START_SECONDS = 30
 LEAD_IN_SECONDS = 0.2  # not measured: connections open, and a suspended server resumes
@@ -67,8 +67,12 @@ class Loaded:
         warmed = {} if self.has_had(options) else {"warmup_s": self.warm_up([options])}
         watched = [word for proc in self.procs for word in ("--watch", str(proc.pid))]
         paced = ["--rate", str(rate)] if rate else []
-        return {**figures(loads.zkload(self.place.zkload, self.hosts, [*options, *self.connecting, *watched, *paced],
-                                       seconds or self.place.seconds, lead_in)), **warmed}
+
+        def measure():
+            return figures(loads.zkload(self.place.zkload, self.hosts, [*options, *self.connecting, *watched, *paced],
+                                        seconds or self.place.seconds, lead_in))
+
+        return {**(measure() if self.place.is_quick else warmup.without_compilation(measure)), **warmed}
 
     def operate(self, operation, conns=32, window=16, size=128):
         return self.load(["--mix", operation + "=1", "--conns", str(conns), "--window", str(window),

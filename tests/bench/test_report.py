@@ -140,3 +140,10 @@ def test_the_capacity_model_names_the_first_limit():
     assert model.predict(7, 1, 0.1) == pytest.approx({'leader': 2 + 12 + 14, 'follower': 2 + 4 + 3, 'bytes': 1368})
     assert model.limit(5, 0, 128, 1e9) == (500000, 'main thread')
     assert model.limit(3, 1, 4096, 1e9) == (pytest.approx(14800, rel=0.01), 'network')
+
+
+def test_a_round_in_which_the_jvm_compiles_is_repeated():
+    rounds = [{'servers_us': 100, 'cpu_us': {'C2 CompilerThre': us, 'main': 100 - us}} for us in (15, 3, 1, 0)]
+    assert warmup.without_compilation(iter(rounds).__next__) is rounds[2]
+    with pytest.raises(RuntimeError):
+        warmup.without_compilation(lambda: rounds[0])

@@ -11,6 +11,7 @@ NATIVE_STEP_SECONDS = 1
 WINDOW_STEPS = 3
 RISE_MAX = 1.05
 EXTRA_STEPS_MAX = 36
+COMPILER_PERCENT_MAX = 2
 
 
 def is_stable(rates):
@@ -34,6 +35,20 @@ def until_stable(workloads, jvms):
         steps, took = steps + 1, took + seconds * len(rising)
         rising = {workload: rates for workload, rates in rising.items() if steps < steps_min or not is_stable(rates)}
     return took
+
+
+def compiler_percent(load):
+    """The JIT compiler's share of the servers' CPU time in the result LOAD."""
+    return 100 * sum(us for thread, us in load["cpu_us"].items() if "Compiler" in thread) / (load["servers_us"] or 1)
+
+
+def without_compilation(measure):
+    """Repeats the round MEASURE while a JVM compiles, as it does again after a pause or a change of the workload."""
+    for _ in range(EXTRA_STEPS_MAX):
+        load = measure()
+        if compiler_percent(load) <= COMPILER_PERCENT_MAX:
+            return load
+    raise RuntimeError("the JVM still compiles after %d rounds" % EXTRA_STEPS_MAX)
 
 
 def run(program, hosts, workloads, jvms):
