@@ -53,7 +53,7 @@ def servers_of(kind):
 
 def turns_of(name, names, options, start=one_server, **more):
     """The measurement NAME of the systems NAMES, which take turns under the load OPTIONS."""
-    return Measurement(name, names, lambda server: {"load": server.load(options)}, start=start, **more)
+    return Measurement(name, names, lambda server: {"load": server.warm_load(options)}, start=start, **more)
 
 
 def count_name(count):
@@ -273,7 +273,7 @@ def three(name, options, **more):
 def production():
     """The writes come last, because the archive copies them later."""
     def at_fixed_rate(server):
-        return {"load": server.load(MIX, 2 * server.place.seconds, 0.5, FIXED_RATE)}
+        return {"load": server.warm_load(MIX, 2 * server.place.seconds, 0.5, FIXED_RATE)}
 
     start = servers_of(systems.Production)
     yield turns_of("production: reads", WITH_TLS, READS, start, workload=READS)

@@ -67,12 +67,12 @@ class Loaded:
         warmed = {} if self.has_had(options) else {"warmup_s": self.warm_up([options])}
         watched = [word for proc in self.procs for word in ("--watch", str(proc.pid))]
         paced = ["--rate", str(rate)] if rate else []
+        return {**figures(loads.zkload(self.place.zkload, self.hosts, [*options, *self.connecting, *watched, *paced],
+                                       seconds or self.place.seconds, lead_in)), **warmed}
 
-        def measure():
-            return figures(loads.zkload(self.place.zkload, self.hosts, [*options, *self.connecting, *watched, *paced],
-                                        seconds or self.place.seconds, lead_in))
-
-        return {**(measure() if self.place.is_quick else warmup.without_compilation(measure)), **warmed}
+    def warm_load(self, *arguments):
+        """The same, repeated while a JVM compiles."""
+        return self.load(*arguments) if self.place.is_quick else warmup.without_compilation(lambda: self.load(*arguments))
 
     def operate(self, operation, conns=32, window=16, size=128):
         return self.load(["--mix", operation + "=1", "--conns", str(conns), "--window", str(window),
