@@ -129,14 +129,7 @@ PRODUCTION = [
     Row("production ensemble at 3,000 requests per second: p99 latency", "production: fixed rate", "load", "p99_us", time_us, True),
     Row("CPU time per request", "production: fixed rate", "load", "servers_us", time_us, True, joins=True),
 ]
-HEADLINE = [
-    Row("reads per second, 400 clients with one request in flight", shapes.PREFIX + "reads", "load"),
-    Row("reads per second, 32 clients with 16 in flight", "reads", "get"),
-    Row("synced writes per second, 400 clients with one in flight", shapes.PREFIX + "writes", "load"),
-    Row("synced writes per second, 32 clients with 16 in flight", "writes", "set"),
-    Row("the same on three servers", "three servers, writes", "load"),
-    Row("memory of an empty server", "empty server", "empty", "resident_mb", megabytes, True),
-]
+HEADLINE = [*STANDALONE, *PRODUCTION, Row("memory of an empty server", "memory without znodes", "tree", "resident_mb", megabytes, True)]
 MEMORY = [Row("a million znodes of 128 bytes", "memory of a large tree", "tree", "resident_mb", megabytes, True)]
 TURNS = [
     Row("synced writes: 1,000 connections, and 32", "turns: connections", "set"),
@@ -434,8 +427,6 @@ def plot(name, alternative):
 SECTIONS = {
     "method": [method],
     "headline": [table(HEADLINE)],
-    "standalone": [table(STANDALONE)],
-    "production": [table(PRODUCTION)],
     "servers and load generator": [cpu_shares],
     "one server": [table(ONE_SERVER), plot("read-share", "Operations per second against the share of reads")],
     "shapes": [shape_rates],
@@ -499,12 +490,11 @@ def published_rows(pages, rows, systems):
 # A ZooKeeper column appears only where the measurement warms up the JVM, or where a cold JVM is at an advantage.
 PUBLISHED = {
     "headline": published_rows(("README.md", *PERFORMANCE), HEADLINE, BOTH),
-    "TLS": published_rows(PERFORMANCE, TLS[:2], OURS),
-    "memory": published_rows(PERFORMANCE, MEMORY, BOTH),
+    "memory": published_rows(PERFORMANCE, MEMORY, OURS),
     "flood": Published(DETAILS, (flood,), ["beside a flood"]),
     "reconnections": published_rows(DETAILS, STORMS, OURS),
-    "loss of the leader": Published(PERFORMANCE, (lambda results: pauses(results, OURS),), [PAUSE + way for way in DISRUPTIONS]),
-    "threads": Published(DETAILS, (socket_threads,), [threads_name(load) for load, _ in threads.LOADS]),
+    "loss of the leader": Published(PERFORMANCE, (lambda results: pauses(results, OURS),),
+                                    [PAUSE + way for way in (*DISRUPTIONS, "killed, 1 million znodes")]),
     "servers for tests": published_rows(DETAILS, FOR_TESTS, OURS),
     "capacity": Published(("docs/sizing.md",), SECTIONS["capacity"], ["capacity"]),
     "capacity model": Published(("docs/developing/benchmarks.md",), SECTIONS["capacity model"], ["capacity"]),

@@ -61,7 +61,7 @@ def test_the_readme_and_the_manual_show_the_same_results():
 def test_a_partial_run_rewrites_its_tables_with_two_digits_and_the_range_of_the_ratio(folder):
     changed = changed_by(results_of(report.HEADLINE_NAMES, [9960, 12345, 30000], [4980, 4000, 5000]), folder)
     assert set(changed) == {('README.md', 'headline'), ('docs/performance.md', 'headline')}
-    assert '| the same on three servers | 12,000 | 5,000 | 2.5 (2.0 to 6.0) |' in changed['README.md', 'headline']
+    assert 'the same clients | 12,000 | 5,000 | 2.5 (2.0 to 6.0) |' in changed['README.md', 'headline']
 
 
 @pytest.mark.parametrize('java, netty', [([20], [50]), ([50], [20])])
@@ -71,7 +71,7 @@ def test_a_ratio_is_against_the_better_connection_factory_and_needs_both(java, n
     assert '| 100 | 50 | 2.0 |' in report.table([rate])(results)
     assert '| 100 MB | 20 MB | 0.20 |' in report.table([memory])(results)
     del results['samples'][memory.name]['netty']
-    assert report.advantage(results, memory) == '–' and not report.PUBLISHED['memory'].is_measured(results)
+    assert report.advantage(results, memory) == '–' and not report.published_rows((), [memory], report.BOTH).is_measured(results)
 
 
 def test_the_kind_netty_selects_that_factory():
