@@ -188,12 +188,14 @@ def markdown(head, rows):
 
 
 def ratios(results, row):
-    """Paddock's advantage over ZooKeeper: the ratio of the medians, and the ratios of single rounds."""
+    """Paddock's advantage over ZooKeeper: the median of the rounds' ratios, and these ratios. A ratio of the medians would
+    compare rounds of different runs, and could exceed the result of each run."""
     ours, java = (best_values(results, row, system) for system in BOTH)
     if not (ours and java and all(ours + java)):
         return None, []
     more, less = (java, ours) if row.smaller else (ours, java)
-    return statistics.median(more) / statistics.median(less), [one / other for one, other in zip(more, less)]
+    rounds = [one / other for one, other in zip(more, less)]
+    return statistics.median(rounds), rounds
 
 
 def advantage(results, row):

@@ -61,7 +61,17 @@ def test_the_readme_and_the_manual_show_the_same_results():
 def test_a_partial_run_rewrites_its_tables_with_two_digits_and_the_range_of_the_ratio(folder):
     changed = changed_by(results_of(report.HEADLINE_NAMES, [9960, 12345, 30000], [4980, 4000, 5000]), folder)
     assert set(changed) == {('README.md', 'headline'), ('docs/performance.md', 'headline')}
-    assert 'the same clients | 12,000 | 5,000 | 2.5 (2.0 to 6.0) |' in changed['README.md', 'headline']
+    assert 'the same clients | 12,000 | 5,000 | 3.1 (2.0 to 6.0) |' in changed['README.md', 'headline']
+
+
+def test_the_ratio_of_two_runs_lies_between_their_ratios():
+    row = report.STANDALONE[0]
+
+    def ratio(ours, java):
+        return report.ratios(results_of([row.name], ours, java), row)[0]
+
+    first, second = ([40, 40, 40], [10, 10, 10]), ([80, 80, 80], [10, 20, 20])
+    assert ratio(*first) == ratio(*second) == ratio(first[0] + second[0], first[1] + second[1]) == 4
 
 
 @pytest.mark.parametrize('java, netty', [([20], [50]), ([50], [20])])
