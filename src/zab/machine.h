@@ -357,8 +357,8 @@ void zk_standing_without_vote(zk_zab_t *zab);
 /* Our history is not the leader's: do not follow it.  HAS_QUORUM: it is known to serve without this server. */
 void zk_standing_refuse_leader(zk_zab_t *zab, const char *why, bool has_quorum, zk_zab_outputs_t *outputs);
 
-/* A new list makes this voter an observer.  If an operator forced that list, its data is protected as if refused. */
-void zk_standing_lose_vote(zk_zab_t *zab, zk_zab_outputs_t *outputs);
+/* Another server's LIST replaces ours.  If an operator forced that list, our data is protected as if refused. */
+void zk_standing_take_list(zk_zab_t *zab, const zk_server_list_t *list, zk_zab_outputs_t *outputs);
 
 /* ---- disk_watch.c ---- */
 

@@ -523,6 +523,7 @@ static bool receive_list(zk_zab_t *zab, zk_server_list_t *list, zk_zab_outputs_t
     if (list->voters_count == 0 ||
         (next != NULL && is_newer(next, list) && !zk_voters_fit(list, next)))
         return false;
+    zk_standing_take_list(zab, list, outputs);
     activate(zab, list, outputs);
     return true;
 }

@@ -114,8 +114,6 @@ void zk_machine_look(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     int64_t successor;
 
     ZK_ASSERT(!zk_machine_has_role(zab) && !zab->is_reloading && zab->saves_pending == 0);
-    if (!zab->options.is_observer && zk_reconfig_observes(zab))
-        zk_standing_lose_vote(zab, outputs);
     settle_role(zab);
     zk_reconfig_look(zab);
     successor = zk_handover_end(zab);

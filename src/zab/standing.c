@@ -65,10 +65,10 @@ static void protect_data(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     zk_zab_output(outputs, ZK_ZAB_SAVE_REFUSAL)->epoch = zab->current_epoch;
 }
 
-void zk_standing_lose_vote(zk_zab_t *zab, zk_zab_outputs_t *outputs)
+void zk_standing_take_list(zk_zab_t *zab, const zk_server_list_t *list, zk_zab_outputs_t *outputs)
 {
     /* Only half, because the survivor may have missed some of this server's epochs. */
-    if (zk_zxid_epoch(zab->voters.servers->version) - zab->current_epoch > ZK_FORCED_EPOCH_STEP / 2)
+    if (zk_zxid_epoch(list->version) - zab->current_epoch > ZK_FORCED_EPOCH_STEP / 2)
         protect_data(zab, outputs);
 }
 

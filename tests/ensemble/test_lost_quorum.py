@@ -82,6 +82,22 @@ def test_the_survivor_continues_above_the_zxids_that_it_missed(build, reconfig):
         assert (client.get('/kept'), client.get('/new')) == (b'x', b'y') and not client.exists('/missed')
 
 
+@pytest.mark.parametrize('sid', [2, 4], ids=['removed voter', 'observer'])
+def test_an_old_member_keeps_the_writes_that_the_survivor_lacks_whatever_its_role(build, sid):
+    ensemble = start_with_data(Ensemble([build.server] * 4, observers=[4], cfg={'reconfigEnabled': 'true'}))
+    ensemble.kill_all()
+    Client(start_again(ensemble, [2, 3, 4])[2]).create('/missed')
+    ensemble.wait_for_same_zxid()
+    ensemble[4].stop()  # an observer does not log before it applies
+    ensemble.kill_all()
+    force(build, ensemble[1], '--yes')
+    Client(ensemble[1].start(keep_config=True)).authenticate().do(w.RECONFIG, w.reconfig(leaving='2'))
+    old = ensemble[sid].launch(keep_config=True)
+    wait_for(lambda: old.role() or 'Refusal: ' in old.word('srvr'), 'a join or a refusal', ignore=OSError)
+    assert old.role() is None
+    assert any(b'/missed' in content for name, content in files_of(old).items() if name.startswith('log.'))
+
+
 def test_an_old_member_without_further_writes_returns_by_itself(build):
     one, two, _ = ensemble = start_with_data(Ensemble([build.server] * 3, cfg={'reconfigEnabled': 'true'}))
     ensemble.kill_all()
