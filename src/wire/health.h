@@ -26,12 +26,13 @@
 /* The steps that make the data of one server that of the ensemble.  They also work for an observer. */
 #define ZK_ADVICE_KEEP_DATA                                                                                            \
     "stop all servers, run 'zktool recover --to DIR --ids ALL_IDS --use CONFIG CONFIG' with its zoo.cfg as CONFIG, "   \
-    "replace the dataDir of each server with its new directory, and start all servers"
+    "replace the dataDir of each server with its new directory, and start all servers. The other servers' data is "    \
+    "then lost"
 
 /* The choices of the operator of a member that refuses its leader. */
 #define ZK_ADVICE_REFUSAL                                                                                              \
-    "To keep this data, " ZK_ADVICE_KEEP_DATA ". To discard it, run 'zkserver stop CONFIG', move version-2 out of "    \
-    "its dataDir and dataLogDir, and run 'zkserver start CONFIG'"
+    "To keep this data, " ZK_ADVICE_KEEP_DATA ". To discard this data instead, run 'zkserver stop CONFIG', move "      \
+    "version-2 out of its dataDir and dataLogDir, and run 'zkserver start CONFIG'"
 
 /* The names under which a member reports the current state of its plaintext client port among its settings. */
 #define ZK_HEALTH_PLAINTEXT_PORT "clientPort"
