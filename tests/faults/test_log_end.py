@@ -54,7 +54,7 @@ def test_a_power_failure_that_keeps_later_pages_needs_no_operator(build, server,
     assert '/late6' in run(build.tool, 'txnlog', log.with_name('log-1.torn'), code=1).stdout
 
 
-def lose_a_page_on_all(ensemble, start=None):
+def lose_a_page_on_all(ensemble, starts=(None,) * 3):
     Client(ensemble.leader())
     for member in ensemble:  # the first sync of each log must not cover the lost records
         wait_for(marker(member).exists, 'the first sync')
@@ -62,7 +62,7 @@ def lose_a_page_on_all(ensemble, start=None):
     for member in ensemble:
         wait_for(lambda member=member: b'/late6' in head(member), 'the last record')
     ensemble.kill_all()
-    for member in ensemble:
+    for member, start in zip(ensemble, starts):
         zero(member, start)
 
 
@@ -95,20 +95,20 @@ def test_a_zeroed_page_is_left_to_the_operator_even_after_a_power_failure(build,
     assert names(server.start()) == ['kept', *['late0'] * (size < PAGE), 'zookeeper']
 
 
-def test_the_manual_restores_an_ensemble_whose_logs_all_have_a_zeroed_page(build, ensemble):
-    lose_a_page_on_all(ensemble, PAGE)
+@pytest.mark.parametrize('pages, kept', [((1, 1, 1), 1), ((1, 1, 3), 7)], ids=['the same page', 'different pages'])
+def test_the_manual_restores_an_ensemble_whose_logs_all_have_a_zeroed_page(build, ensemble, folder, pages, kept):
+    lose_a_page_on_all(ensemble, [page * PAGE for page in pages])
     for member in ensemble:
         member.launch()
     for member in ensemble:
         member.wait_for_log('is damaged')
         wait_for(marker(member).with_name('paddock.novote').exists, 'the loss of the vote')
+    ensemble.kill_all()
+    run(build.tool, 'recover', '--to', Path(folder, 'restored'), '--ids', '1,2,3', *(member.data_dir for member in ensemble))
     for member in ensemble:
-        member.stop()
-        checked = run(build.tool, 'check', member.data_dir, code=2)
-        truncate_as_advised(build, data_files.logs(member)[-1], checked.stdout)
-        marker(member).with_name('paddock.novote').unlink()
-    ensemble.start()
-    assert [names(member) for member in ensemble] == [['kept', 'late0', 'zookeeper']] * 3
+        marker(member).parent.rename(Path(member.data_dir, 'old'))
+        Path(folder, f'restored/{member.sid}/version-2').rename(marker(member).parent)
+    assert [names(member) for member in ensemble.start()] == [['kept', *(f'late{i}' for i in range(kept)), 'zookeeper']] * 3
 
 
 def test_all_tools_report_a_zeroed_page(build, server, folder):
