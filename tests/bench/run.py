@@ -268,6 +268,7 @@ def main():
         sys.exit("run.sh: --docs needs a full warm-up, which --quick skips, and rounds of at least %d s" % PUBLISHED_SECONDS)
     options.rounds = options.rounds or (1 if options.quick else 3)
     with tempfile.TemporaryDirectory(prefix="zkbench-") as folder:
+        tempfile.tempdir = os.environ.get("ZK_BENCH_DIR")  # where the harness creates the directories of ensembles
         place = Place(folder, find_servers(options, folder), options.seconds, options.quick)
         if results is None:
             results = {**describe(place, options), "samples": {}}
