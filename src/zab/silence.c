@@ -15,6 +15,10 @@
  * in any case (learner.c).  During a backoff (backoff.c) a learner asks as early as ever, so that it follows a quorum
  * of the others, but gives its own agreement later.
  *
+ * Others leave the leader on a follower's agreement, and may need that follower to elect the next one.  Packets that the
+ * leader sent before it stalled can still arrive afterwards, so they do not withdraw the agreement from voters that have
+ * left.  Only a confirmation of a later time does.
+ *
  * Questions and answers are notifications with the sender's true state and vote, and a byte that others do not read.
  * They may be lost or late, like all notifications: the worst result is a needless synchronisation. */
 #include "zab/silence.h"
@@ -121,11 +125,15 @@ static bool agrees_to_replace(const zk_zab_t *zab)
     return misses(zab) && silent_ms(zab) >= zk_backoff_timeout_ms(&zab->backoff, zab->now_ms);
 }
 
-static uint8_t own_flags(const zk_zab_t *zab)
+/* The flags of a notification that this server is about to send. */
+static uint8_t own_flags(zk_zab_t *zab)
 {
     if (!misses(zab))
         return 0;
-    return agrees_to_replace(zab) ? ZK_NOTIFICATION_MISSES : ZK_NOTIFICATION_WAITS;
+    if (!agrees_to_replace(zab))
+        return ZK_NOTIFICATION_WAITS;
+    zab->silence.promised_ms = zab->now_ms;
+    return ZK_NOTIFICATION_MISSES;
 }
 
 static void ask(zk_zab_t *zab, zk_zab_outputs_t *outputs)
@@ -143,16 +151,17 @@ static void ask(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     }
 }
 
-static void leave_if_agreed(zk_zab_t *zab, zk_zab_outputs_t *outputs)
+/* IS_BOUND: a voter may have left on this server's earlier agreement. */
+static void leave_if_agreed(zk_zab_t *zab, bool is_bound, zk_zab_outputs_t *outputs)
 {
     const zk_silence_t *silence = &zab->silence;
     bool agrees[ZK_VOTERS_MAX] = {false};
     int32_t i;
 
-    ZK_ASSERT(zk_machine_learns(zab) && zab->is_serving && silent_ms(zab) > 0);
+    ZK_ASSERT(zk_machine_learns(zab) && zab->is_serving && (silent_ms(zab) > 0 || is_bound));
     for (i = 0; i < zab->voters.count; i++)
         agrees[i] = zab->voters.sids[i] == zab->options.self
-                        ? zab->state == ZK_SERVER_FOLLOWING && agrees_to_replace(zab)
+                        ? zab->state == ZK_SERVER_FOLLOWING && (is_bound || agrees_to_replace(zab))
                         : silence->agreed_ms[i] != 0 && silence->running_ms - silence->agreed_ms[i] <= patience_ms(zab);
     if (!zk_voters_reached(&zab->voters, agrees) && !ZK_MUTATION(leaves_without_asking) &&
         !(zab->learner.is_through_follower && ZK_MUTATION(observer_leaves_silent_follower)))
@@ -188,7 +197,7 @@ void zk_silence_tick(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     else if (silent_ms(zab) >= patience_ms(zab) / 2 && silence->running_ms >= silence->next_question_ms)
         ask(zab, outputs);
     if (misses(zab)) /* its own agreement may complete a quorum */
-        leave_if_agreed(zab, outputs);
+        leave_if_agreed(zab, false, outputs);
 }
 
 /* ---- answers ---- */
@@ -210,14 +219,17 @@ static void take_answer(zk_zab_t *zab, int64_t sid, const zk_notification_t *not
 {
     zk_silence_t *silence = &zab->silence;
     int32_t place = zk_voters_place(&zab->voters, sid);
+    bool is_bound = notification->state == ZK_SERVER_LOOKING && silence->promised_ms != 0 &&
+                    silence->promised_ms > zab->heartbeat.confirmed_ms && !ZK_MUTATION(late_packets_withdraw_agreement);
+    bool is_silent = silent_ms(zab) > zk_heartbeat_suspicion_ms(zab) / 2; /* others may be less patient */
 
     if (sid == zab->learner.master && notification->state != ZK_SERVER_LOOKING &&
         notification->vote.leader == zab->leader_sid && notification->vote.peer_epoch == zab->learner.epoch) {
         zk_silence_heard(zab);
         silence->useful_ms = silence->running_ms;
-    } else if (place >= 0 && silent_ms(zab) > zk_heartbeat_suspicion_ms(zab) / 2) { /* others may be less patient */
+    } else if (place >= 0 && (is_silent || is_bound)) {
         silence->agreed_ms[place] = is_agreement(zab, notification) ? silence->running_ms : 0;
-        leave_if_agreed(zab, outputs);
+        leave_if_agreed(zab, is_bound, outputs);
     }
 }
 

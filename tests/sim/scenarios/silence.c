@@ -154,6 +154,24 @@ static void looking_voter(sim_t *sim, int variant)
     story_cut(sim, leader, false);
 }
 
+/* A follower that is cut off agrees, and the other one leaves the stalled leader.  The first then receives the leader's
+ * old packets before it learns of that. */
+static void late_packets_after_agreement(sim_t *sim, int variant)
+{
+    sim_server_t *leader = begin(sim, variant);
+    const sim_server_t *late = story_follower(sim, variant % 2), *other = story_follower(sim, 1 - variant % 2);
+
+    block_toward(sim, late, true);
+    story_pass(sim, 1000);
+    sim_server_pause(sim, leader, 4 * SIM_SECOND);
+    while (!sim->failed && sim_server_serves(sim, other))
+        story_pass(sim, 1);
+    sim_block(sim, leader->index, late->index, false);
+    story_pass(sim, 150);
+    sim_block(sim, other->index, late->index, false);
+    expect_write_after(sim, epoch_of(leader), 500);
+}
+
 /* The server that the observer follows is cut off. */
 static void observer_goes_on(sim_t *sim, int variant)
 {
@@ -495,6 +513,8 @@ const story_t sim_stories_silence[] = {
     {"deaf", "a leader that sends and does not receive is replaced", "deaf_leader_stays", three, deaf_leader, 2},
     {"silent-look", "a voter that looks for a leader agrees to replace it", "looking_voter_does_not_agree", three,
      looking_voter, 2},
+    {"silent-late", "old packets of the leader do not withdraw an agreement", "late_packets_withdraw_agreement", three,
+     late_packets_after_agreement, 4},
     {"silent-obs", "an observer leaves a silent leader with the voters", "observer_waits_for_silent_leader",
      with_observer, observer_goes_on, 2},
     {"silent-master", "an observer leaves a silent follower only after syncLimit", "observer_leaves_silent_follower",
