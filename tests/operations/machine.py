@@ -17,8 +17,12 @@ PARTS = {'data': ['dataDir'], 'log': ['dataLogDir'], 'both': ['dataDir', 'dataLo
 LOCK_FILES = ('paddock.lock', 'paddock.owner')  # a server takes the lock before it reads its data
 
 
+def writes_of(content):
+    return {name.decode() for name in re.findall(rb'/(w\d+-\d-\d)', content)}
+
+
 def writes_in(files):
-    return {name.decode() for file in files for name in re.findall(rb'/(w\d+-\d-\d)', file.read_bytes())}
+    return {name for file in files for name in writes_of(file.read_bytes())}
 
 
 def is_data_file(file):
@@ -142,6 +146,9 @@ class Machine(Member):
             return
         with self.frozen():
             now = self.contents()
+        if 'Have quorum of supporters' in self.output():  # while it led, it may have taken a snapshot of the same zxid
+            now.update({file: self.at_launch[file] for file in self.snapshots()
+                        if file in self.at_launch and writes_of(now[file]) == writes_of(self.at_launch[file])})
         files = filter(is_data_file, self.at_launch) if self.alive() else {*now, *self.at_launch}
         if changed := sorted(file.name for file in files if now.get(file) != self.at_launch.get(file)):
             raise Finding(f'{self} refuses, but has changed ' + ' '.join(changed))

@@ -320,20 +320,24 @@ class Operator:
 
     def expire(self, machines, steps):
         """Deletes logs and snapshots by age, as if a month had passed STEPS steps ago."""
-        def older(machine, limit):
-            return [file for file in machine.files() if is_data_file(file) and file.stat().st_mtime < limit]
+        def older(machine):
+            return [file for file in machine.files() if is_data_file(file) and file.stat().st_mtime < then]
+
+        def age(machine):
+            """Returns whether a young file is left. A snapshot that was in progress can appear with an old time."""
+            with machine.frozen():
+                old = older(machine)
+                for file in old:
+                    os.utime(file, (then - MONTH,) * 2)
+                return len(old) < max(1, len(machine.logs() + machine.snapshots()))
 
         then = self.times[-1 - int(steps):][0]
         self.mount(machines)
         for machine in machines:
-            with machine.frozen():
-                for file in older(machine, then):
-                    os.utime(file, (then - MONTH,) * 2)
-            if machine.alive() and not machine.is_displaced and not self.is_java:
+            if not age(machine) and machine.alive() and not machine.is_displaced and not self.is_java:
                 with contextlib.suppress(AssertionError):  # it would have had that month to renew a file
-                    wait_for(lambda: len(older(machine, then)) < max(1, len(machine.logs() + machine.snapshots())),
-                             'a young file', 20, OSError)
-        self.clean(machines, lambda machine: older(machine, then))
+                    wait_for(lambda: age(machine), 'a young file', 20, OSError)
+        self.clean(machines, older)
 
     # ---- the end of a round
 
