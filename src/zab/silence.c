@@ -20,7 +20,7 @@
  * left.  Only a confirmation of a later time does.
  *
  * Questions and answers are notifications with the sender's true state and vote, and a byte that others do not read.
- * They may be lost or late, like all notifications: the worst result is a needless synchronisation. */
+ * They may be lost or late, like all notifications: the worst result is a needless election. */
 #include "zab/silence.h"
 
 #include <inttypes.h>
@@ -167,8 +167,9 @@ static void leave_if_agreed(zk_zab_t *zab, bool is_bound, zk_zab_outputs_t *outp
         !(zab->learner.is_through_follower && ZK_MUTATION(observer_leaves_silent_follower)))
         return;
     zk_warn("leader %" PRId64 " is silent, and a quorum agrees: looking for another one", zab->leader_sid);
-    zk_backoff_leave(&zab->backoff, zab->leader_sid, silent_ms(zab), zk_machine_ms(zab, zab->options.sync_limit),
-                     zab->now_ms);
+    zk_backoff_leave(&zab->backoff, zab->leader_sid,
+                     is_bound ? zab->now_ms - zab->heartbeat.confirmed_ms : silent_ms(zab),
+                     zk_machine_ms(zab, zab->options.sync_limit), zab->now_ms);
     zab->silent_sid = ZK_MUTATION(election_waits_for_silent_leader) ? -1 : zab->leader_sid;
     zk_machine_leave(zab, outputs);
 }

@@ -67,8 +67,10 @@ static void protect_data(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 
 void zk_standing_take_list(zk_zab_t *zab, const zk_server_list_t *list, zk_zab_outputs_t *outputs)
 {
-    /* Only half, because the survivor may have missed some of this server's epochs. */
-    if (zk_zxid_epoch(list->version) - zab->current_epoch > ZK_FORCED_EPOCH_STEP / 2)
+    /* Only half, because the survivor may have missed some of this server's epochs.  A list in which this server votes
+     * was not forced without it, and the ensemble may need that vote. */
+    if (zk_zxid_epoch(list->version) - zab->current_epoch > ZK_FORCED_EPOCH_STEP / 2 &&
+        zk_quorum_place(list, zab->options.self) < 0)
         protect_data(zab, outputs);
 }
 

@@ -128,6 +128,17 @@ def test_a_voter_that_a_quorum_has_demoted_returns_by_itself_after_many_election
     assert one.role() == 'observer'
 
 
+def test_a_voter_keeps_its_vote_after_very_many_elections_and_a_reconfiguration(build):
+    ensemble = start_with_data(Ensemble([build.server] * 4, observers=[4], cfg={'reconfigEnabled': 'true'}))
+    ensemble.kill_all()
+    for member in ensemble.listed([2, 3]):
+        Path(member.data_dir, 'version-2/acceptedEpoch').write_text('5000')
+    Client(start_again(ensemble, [2, 3])[2]).authenticate().do(w.RECONFIG, w.reconfig(leaving='4'))
+    ensemble[3].kill()
+    ensemble[1].launch(keep_config=True)
+    assert Client(ensemble.settle([1, 2])[1]).get('/kept') == b'x'
+
+
 def test_an_observer_can_be_the_survivor(build):
     ensemble = start_with_data(Ensemble([build.server] * 3, observers=[3], cfg={'group.1': '1:2'}), 3)
     ensemble.kill_all()
