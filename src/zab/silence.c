@@ -17,7 +17,7 @@
  *
  * Others leave the leader on a follower's agreement, and may need that follower to elect the next one.  Packets that the
  * leader sent before it stalled can still arrive afterwards, so they do not withdraw the agreement from voters that have
- * left.  Only a confirmation of a later time does.
+ * left.  Only a confirmation of a later time does, or the leader's response to a question.
  *
  * Questions and answers are notifications with the sender's true state and vote, and a byte that others do not read.
  * They may be lost or late, like all notifications: the worst result is a needless election. */
@@ -228,6 +228,7 @@ static void take_answer(zk_zab_t *zab, int64_t sid, const zk_notification_t *not
         notification->vote.leader == zab->leader_sid && notification->vote.peer_epoch == zab->learner.epoch) {
         zk_silence_heard(zab);
         silence->useful_ms = silence->running_ms;
+        silence->promised_ms = 0;
     } else if (place >= 0 && (is_silent || is_bound)) {
         silence->agreed_ms[place] = is_agreement(zab, notification) ? silence->running_ms : 0;
         leave_if_agreed(zab, is_bound, outputs);

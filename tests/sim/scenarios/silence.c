@@ -162,11 +162,13 @@ static void late_packets_after_agreement(sim_t *sim, int variant)
     const sim_server_t *late = story_follower(sim, variant % 2), *other = story_follower(sim, 1 - variant % 2);
 
     block_toward(sim, late, true);
+    sim_block(sim, late->index, leader->index, true);
     story_pass(sim, 1000);
     sim_server_pause(sim, leader, 4 * SIM_SECOND);
     while (!sim->failed && sim_server_serves(sim, other))
         story_pass(sim, 1);
     sim_block(sim, leader->index, late->index, false);
+    sim_block(sim, late->index, leader->index, false);
     story_pass(sim, 150);
     sim_block(sim, other->index, late->index, false);
     expect_write_after(sim, epoch_of(leader), 500);
