@@ -30,6 +30,15 @@ static char *write_mark(char *at, zk_mark_t mark)
     return at + ZK_POINT_BYTES;
 }
 
+static char *write_ancestry(const zk_zab_t *zab, char *at)
+{
+    zk_ancestry_t ancestry;
+
+    if (!find_ancestry(zab, 0, &ancestry))
+        return at;
+    return write_mark(write_mark(at, (zk_mark_t){ANCESTRY, ancestry.deleted}), ancestry.oldest);
+}
+
 zk_str_t zk_common_points(const zk_zab_t *zab, int64_t zxid, const zk_point_t *logged, uint32_t features,
                           zk_points_t *points)
 {
@@ -37,8 +46,11 @@ zk_str_t zk_common_points(const zk_zab_t *zab, int64_t zxid, const zk_point_t *l
     zk_point_t latest = logged->mark.zxid == zxid ? *logged : zk_zab_history_point(history, zxid);
     char *at = points->bytes;
     size_t count = 1;
-    zk_ancestry_t ancestry;
 
+    if (zxid < 0 && (features & ZK_ZAB_FEATURE_DIGEST) != 0) { /* the learner may have restored data */
+        at = write_ancestry(zab, write_mark(at, (zk_mark_t){NOT_KNOWN, 0}));
+        return zk_str_n(points->bytes, (size_t)(at - points->bytes));
+    }
     if (zxid <= 0)
         return ZK_STR_NULL;
     at = write_mark(at, latest.has_crc || latest.mark.zxid == 0 ? latest.mark : (zk_mark_t){NOT_KNOWN, 0});
@@ -47,8 +59,8 @@ zk_str_t zk_common_points(const zk_zab_t *zab, int64_t zxid, const zk_point_t *l
             at = write_mark(at, history->marks[i - 1]);
             count++;
         }
-    if ((features & ZK_ZAB_FEATURE_DIGEST) != 0 && find_ancestry(zab, 0, &ancestry))
-        at = write_mark(write_mark(at, (zk_mark_t){ANCESTRY, ancestry.deleted}), ancestry.oldest);
+    if ((features & ZK_ZAB_FEATURE_DIGEST) != 0)
+        at = write_ancestry(zab, at);
     if ((features & ZK_ZAB_FEATURE_DIGEST) != 0 && latest.mark.zxid < 0 && zab->ancestry.tree != NULL)
         at = write_mark(write_mark(at, (zk_mark_t){CHANGE, 0}),
                         zab->ancestry.find_change(zab->ancestry.tree, zxid, SEARCHED_ZNODES_MAX));
@@ -203,7 +215,7 @@ static void collect(zk_zab_t *zab, const zk_quorum_packet_t *packet)
     compare_end(zab, latest);
     if (size - at == ZK_POINTS_DIGEST_BYTES)
         compare_trees(zab, latest > start ? latest : start, packet->data.data + at);
-    if ((change == NULL || !compare_change(zab, read_mark(change))) && ancestry != NULL)
+    if ((change == NULL || !compare_change(zab, read_mark(change))) && ancestry != NULL && evidence->reported > 0)
         compare_ancestry(zab, ancestry);
 }
 
@@ -278,4 +290,23 @@ zk_sync_verdict_t zk_common_point_judge(zk_zab_t *zab, const zk_quorum_packet_t 
     if (evidence->is_query && !evidence->has_points && packet->type == ZK_PACKET_DIFF)
         return ZK_SYNC_WAIT;
     return decide(zab, packet->type == ZK_PACKET_SNAP);
+}
+
+/* The zxid of restored data is made up, so only its znodes can be compared.  All of them are committed. */
+zk_sync_verdict_t zk_common_point_judge_restored(zk_zab_t *zab, zk_str_t points)
+{
+    zk_mark_t deletions, oldest;
+    zk_ancestry_t own;
+
+    if (zk_str_size(points) < 3 * ZK_POINT_BYTES)
+        return ZK_SYNC_ACCEPT;
+    deletions = read_mark(points.data + ZK_POINT_BYTES);
+    oldest = read_mark(points.data + 2 * ZK_POINT_BYTES);
+    if (deletions.zxid != ANCESTRY || !find_ancestry(zab, oldest.zxid, &own) || own.created == own.deleted ||
+        (own.oldest.zxid == oldest.zxid && own.oldest.crc == oldest.crc))
+        return ZK_SYNC_ACCEPT;
+    if ((oldest.zxid == 0 || own.oldest.zxid == 0) && deletions.crc >= own.created)
+        return ZK_SYNC_ACCEPT; /* the leader may have deleted all of them */
+    zab->learner.evidence.different = zk_zab_last_logged(zab);
+    return ZK_SYNC_REFUSE;
 }

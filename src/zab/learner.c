@@ -283,6 +283,8 @@ static void refuse(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 
 static zk_sync_verdict_t judge(zk_zab_t *zab, const zk_quorum_packet_t *packet)
 {
+    if (!zab->may_vote && zab->standing == ZK_ZAB_RESTORED)
+        return zk_common_point_judge_restored(zab, packet->data);
     if (!zab->may_vote || zab->standing == ZK_ZAB_RESTORED || zk_zab_last_logged(zab) <= 0 ||
         ZK_MUTATION(histories_not_compared))
         return ZK_SYNC_ACCEPT;
@@ -308,6 +310,7 @@ static void begin_sync(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_o
         zk_machine_leave(zab, outputs);
         return;
     }
+    zk_standing_report_replacement(zab);
     report_discarded_commits(zab, packet);
     switch (packet->type) {
     case ZK_PACKET_DIFF:

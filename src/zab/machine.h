@@ -354,6 +354,8 @@ void zk_discovery_refuse(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outpu
 void zk_standing_begin_election(zk_zab_t *zab, zk_zab_outputs_t *outputs);
 /* The election is decided, and this server gave up its vote in it. */
 void zk_standing_without_vote(zk_zab_t *zab);
+/* This learner accepts its leader's state: warn if that replaces restored data. */
+void zk_standing_report_replacement(const zk_zab_t *zab);
 /* Our history is not the leader's: do not follow it.  HAS_QUORUM: it is known to serve without this server. */
 void zk_standing_refuse_leader(zk_zab_t *zab, const char *why, bool has_quorum, zk_zab_outputs_t *outputs);
 

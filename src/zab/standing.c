@@ -8,9 +8,9 @@
  *
  * Both stand for election with peer epoch 0, which puts them above empty members and below all others
  * (zk_vote_rank), and give up their vote when they hear of one of the others.  So they elect a leader only where
- * nobody has anything else.  A restored member then takes a leader's snapshot like an empty one.  A refused member
- * may hold the last copy of acknowledged writes: it follows only a leader that has its last write, and an operator
- * decides the rest.
+ * nobody has anything else.  A restored member then takes a leader's snapshot, unless that tree cannot descend from its
+ * own.  A refused member may hold the last copy of acknowledged writes: it follows only a leader that has its last
+ * write, and an operator decides the rest.
  *
  * Both become ordinary members with their next currentEpoch. */
 #include <inttypes.h>
@@ -47,14 +47,18 @@ void zk_standing_without_vote(zk_zab_t *zab)
 {
     if (zab->standing == ZK_ZAB_REFUSED)
         return;
-    if (zab->standing == ZK_ZAB_RESTORED)
+    zab->may_vote = false;
+    zab->held_zxid = 0;
+}
+
+void zk_standing_report_replacement(const zk_zab_t *zab)
+{
+    if (zab->standing == ZK_ZAB_RESTORED && !zab->may_vote)
         zk_warn("The restored data of this server is replaced by that of server %" PRId64
                 ", whose ensemble serves already.  To go back to a backup, stop all servers, run "
                 "'zktool recover --to DIR --ids ALL_IDS FILE', replace the dataDir of each server with its new "
                 "directory, and start all servers",
                 zab->leader_sid);
-    zab->may_vote = false;
-    zab->held_zxid = 0;
 }
 
 static void protect_data(zk_zab_t *zab, zk_zab_outputs_t *outputs)

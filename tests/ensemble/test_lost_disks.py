@@ -10,6 +10,7 @@ import pytest
 from ensemble import steps
 from ensemble.steps import create, files_of, launch, stat_of
 from harness import web
+from harness.client import Client
 from harness.processes import run
 from harness.trees import same_tree
 from harness.waiting import wait_for
@@ -189,6 +190,33 @@ def test_members_that_were_restored_at_different_times_agree_and_the_last_replac
     create(launch(ensemble, 1, 2).settle()[1], '/new')
     restore(build, backup, ensemble[3], epoch + 1)
     assert_3_replaces_nothing(ensemble)
+
+
+def test_a_restored_member_keeps_its_data_beside_an_ensemble_that_began_again(build, ensemble):
+    backup = back_up(build, ensemble)
+    stop(ensemble, 1, 2, 3)
+    for sid in (1, 2):
+        shutil.rmtree(ensemble[sid].data_dir + '/version-2')
+    launch(ensemble, 1, 2).settle()
+    restore(build, backup, ensemble[3])
+    before = {path: path.read_bytes() for path in Path(ensemble[3].data_dir).glob('version-2/snapshot.*')}
+    for _ in range(2):
+        offset = ensemble[3].log_size()
+        ensemble[3].launch().wait_for_log('To keep this data', offset)
+        ensemble[3].stop()
+        create(ensemble[1], '/new%d' % offset)
+    assert before and all(path.read_bytes() == content for path, content in before.items())
+    assert 'restored data of this server is replaced' not in ensemble[3].log()
+
+
+def test_a_restored_member_joins_an_ensemble_that_has_deleted_all_its_znodes(build, ensemble):
+    backup = back_up(build, ensemble)
+    client = Client(ensemble.settle()[1])
+    for name in set(client.children('/')) - {'zookeeper'}:
+        client.delete('/' + name)
+    client.create('/new')
+    restore(build, backup, ensemble[3])
+    assert Client(ensemble[3].start()).exists('/new')
 
 
 def test_the_advice_on_going_back_to_a_backup_restores_it(build, ensemble):

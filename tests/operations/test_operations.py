@@ -14,6 +14,7 @@ PLANS = {
     'slow restore': 'standalone split; settle; save 1; write; empty 1 both data-files; wait; restore 1 own; settle',
     'election after a move': 'ensemble; settle; move 123 both directory; write; restart 3; restart 2; write; settle',
     'all members damaged': 'ensemble split; settle; restart 123; settle; write; stop 123; expire 123 2; settle',
+    'restored beside a new ensemble': 'ensemble; settle; save 3; kill 123; empty 123 both directory; start 12; write; recover 3 3; settle',
     'all logs lost': 'ensemble split; settle; restart 123; write; stop 123; empty 123 log files; settle',
 }
 
