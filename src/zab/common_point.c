@@ -292,7 +292,7 @@ zk_sync_verdict_t zk_common_point_judge(zk_zab_t *zab, const zk_quorum_packet_t 
     return decide(zab, packet->type == ZK_PACKET_SNAP);
 }
 
-/* The zxid of restored data is made up, so only its znodes can be compared.  All of them are committed. */
+/* The zxid of restored data is made up, so only its znodes can be compared. */
 zk_sync_verdict_t zk_common_point_judge_restored(zk_zab_t *zab, zk_str_t points)
 {
     zk_mark_t deletions, oldest;

@@ -62,7 +62,7 @@ int64_t zk_common_points_latest(zk_str_t points);
 /* For a learner with data: add PACKET, the leader's response to ACKEPOCH, to the evidence, and decide. */
 zk_sync_verdict_t zk_common_point_judge(zk_zab_t *zab, const zk_quorum_packet_t *packet);
 
-/* For a learner with restored data and no vote: refuse if POINTS show that the leader's tree cannot descend from it. */
+/* For a learner with restored data: refuse if POINTS show that the leader's tree cannot descend from it. */
 zk_sync_verdict_t zk_common_point_judge_restored(zk_zab_t *zab, zk_str_t points);
 
 #endif

@@ -278,12 +278,16 @@ static void refuse(zk_zab_t *zab, zk_zab_outputs_t *outputs)
                                   ? "the two servers hold different transactions"
                                   : "this server has writes that the leader is not known to have",
                               serves, outputs);
+    if (zab->standing == ZK_ZAB_RESTORED) { /* it keeps its data, so it stands for election as after a restart */
+        zab->may_vote = true;
+        zab->held_zxid = ZK_HELD_UNKNOWN;
+    }
     zk_machine_leave(zab, outputs);
 }
 
 static zk_sync_verdict_t judge(zk_zab_t *zab, const zk_quorum_packet_t *packet)
 {
-    if (!zab->may_vote && zab->standing == ZK_ZAB_RESTORED)
+    if (zab->standing == ZK_ZAB_RESTORED && (!zab->may_vote || zab->options.is_observer))
         return zk_common_point_judge_restored(zab, packet->data);
     if (!zab->may_vote || zab->standing == ZK_ZAB_RESTORED || zk_zab_last_logged(zab) <= 0 ||
         ZK_MUTATION(histories_not_compared))

@@ -14,7 +14,7 @@ typedef struct zk_silence {
     int64_t confirmed_ms;
     zk_recent_t gaps; /* between confirmations */
     int64_t next_question_ms;
-    int64_t promised_ms;               /* monotonic: when this server last sent its agreement; 0: withdrawn */
+    int64_t promised_ms;               /* monotonic: when this server last sent its agreement; 0: none */
     bool misses;                       /* the voters are being asked */
     int64_t agreed_ms[ZK_VOTERS_MAX];  /* by place: when that voter last had no leader, either; 0: it has ours */
 } zk_silence_t;

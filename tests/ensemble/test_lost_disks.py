@@ -192,21 +192,28 @@ def test_members_that_were_restored_at_different_times_agree_and_the_last_replac
     assert_3_replaces_nothing(ensemble)
 
 
-def test_a_restored_member_keeps_its_data_beside_an_ensemble_that_began_again(build, ensemble):
+@pytest.mark.parametrize('observers', [(), (3,)], ids=['voter', 'observer'])
+def test_a_restored_member_keeps_its_data_beside_an_ensemble_that_began_again(build, ours, observers):
+    ensemble = steps.patient([ours] * 3, observers=observers).start()
     backup = back_up(build, ensemble)
-    stop(ensemble, 1, 2, 3)
+    stop(ensemble, 1, 2)
     for sid in (1, 2):
-        shutil.rmtree(ensemble[sid].data_dir + '/version-2')
+        shutil.rmtree(files_of(ensemble[sid]))
     launch(ensemble, 1, 2).settle()
     restore(build, backup, ensemble[3])
-    before = {path: path.read_bytes() for path in Path(ensemble[3].data_dir).glob('version-2/snapshot.*')}
-    for _ in range(2):
-        offset = ensemble[3].log_size()
-        ensemble[3].launch().wait_for_log('To keep this data', offset)
-        ensemble[3].stop()
-        create(ensemble[1], '/new%d' % offset)
+    before = {path: path.read_bytes() for path in Path(files_of(ensemble[3])).glob('snapshot.*')}
+    ensemble[3].launch().wait_for_log('To keep this data')
+    ensemble[3].stop()
+    create(ensemble[1], '/new')
+    offset = ensemble[3].log_size()
+    ensemble[3].launch().wait_for_log('To keep this data', offset)
     assert before and all(path.read_bytes() == content for path, content in before.items())
     assert 'restored data of this server is replaced' not in ensemble[3].log()
+    if not observers:
+        stop(ensemble, 1, 2)
+        for sid in (1, 2):
+            shutil.rmtree(files_of(ensemble[sid]))
+        assert '/old' in same_tree(launch(ensemble, 1, 2).settle())
 
 
 def test_a_restored_member_joins_an_ensemble_that_has_deleted_all_its_znodes(build, ensemble):
