@@ -15,9 +15,9 @@
  * in any case (learner.c).  During a backoff (backoff.c) a learner asks as early as ever, so that it follows a quorum
  * of the others, but gives its own agreement later.
  *
- * Others leave the leader on a follower's agreement, and may need that follower to elect the next one.  Packets that the
- * leader sent before it stalled can still arrive afterwards, so they do not withdraw the agreement from voters that have
- * left.  Only a confirmation of a later time does, or the leader's response to a question.
+ * Others leave the leader on a follower's agreement, and may need that follower to elect the next one.  Packets that
+ * the leader sent before it stalled can still arrive afterwards, so they do not withdraw the agreement from voters that
+ * have left.  Only a confirmation of a later time does, or the leader's response to a question.
  *
  * Questions and answers are notifications with the sender's true state and vote, and a byte that others do not read.
  * They may be lost or late, like all notifications: the worst result is a needless election. */
