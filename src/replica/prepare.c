@@ -92,7 +92,7 @@ static void propose(zk_replica_t *replica, const zk_txn_header_t *header, zk_req
     append = zk_action_add(replica, ZK_ACTION_APPEND_LOG, 0);
     append->zxid = zxid;
     append->blob = blob;
-    zk_snapshots_logged(replica, blob->size);
+    zk_snapshots_logged(replica, zxid, blob->size);
     zk_zab_events_carry_out(replica);
 }
 

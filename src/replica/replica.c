@@ -362,6 +362,7 @@ static void finish_step(zk_replica_t *replica, bool is_tick)
     if (zk_inbox_run(replica) && !replica->deliveries_wait)
         deliver(replica);
     zk_role_settle(replica);
+    zk_snapshots_run(replica);
     if (replica->output_overflows || replica->watches_added)
         zk_client_memory_enforce(replica);
     if (replica->shutting_down && !replica->options.in_ensemble && /* zab tells it in an ensemble */

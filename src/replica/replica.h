@@ -304,8 +304,8 @@ void zk_replica_snapshot_now(zk_replica_t *replica, zk_buffer_t *body,
                              void (*take)(void *baton, zk_buffer_t *body), void *baton,
                              int64_t *zxid, uint64_t *digest);
 
-/* The data files need a snapshot of the present state.  It begins at the next tick with a role, and does not roll the
- * log.  A snapshot that a leader has just sent is enough. */
+/* The data files need a snapshot of the present state.  It begins at the next tick or logged txn with a role, and does
+ * not roll the log.  A snapshot that a leader has just sent is enough. */
 void zk_replica_need_snapshot(zk_replica_t *replica);
 
 typedef struct zk_replica_saving {

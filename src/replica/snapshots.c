@@ -18,7 +18,11 @@
  * Records replayed at a start count as logged: servers that restart often would otherwise replay
  * more each time.
  *
- * When one begins the log is rolled and a walk begins.  Each step encodes a bounded part; writes go
+ * Cleanup scripts may keep only the newest snapshot and the newest log.  So each roll of the log is followed by a
+ * snapshot that begins when the last txn of the old log is applied.  An extra snapshot does not wait, because a backup
+ * must work while commits are stalled; it rolls the log only if every logged txn is applied.
+ *
+ * A snapshot is a walk of the tree.  Each step encodes a bounded part; writes go
  * on between the steps, and the walk still shows the state at the zxid where it began.  The session
  * table is encoded at once, at that same zxid.  No second snapshot begins while one is under way.
  *
@@ -67,6 +71,8 @@ struct zk_snapshots {
     bool was_needed;     /* the last one that began */
     int64_t unsaved_records; /* logged since the last snapshot of any kind */
     int64_t deadline_ms;     /* for the next one; 0: none */
+    int64_t rolled_zxid;     /* the last txn before the newest roll */
+    int64_t awaited_zxid;    /* a snapshot begins when this is applied; 0: none.  Later rolls do not postpone it */
     int64_t zxid;
 };
 
@@ -117,7 +123,7 @@ static void follow_size(zk_replica_t *replica)
     snapshots->bytes_trigger = draw(replica, most);
 }
 
-void zk_snapshots_begin_count(zk_replica_t *replica)
+static void restart_counts(zk_replica_t *replica)
 {
     zk_snapshots_t *snapshots = replica->snapshots;
 
@@ -129,6 +135,12 @@ void zk_snapshots_begin_count(zk_replica_t *replica)
         follow_size(replica);
 }
 
+void zk_snapshots_begin_count(zk_replica_t *replica)
+{
+    replica->snapshots->rolled_zxid = replica->snapshots->awaited_zxid = 0; /* they may have been truncated */
+    restart_counts(replica);
+}
+
 void zk_snapshots_reset(zk_replica_t *replica)
 {
     zk_snapshots_t *snapshots = replica->snapshots;
@@ -137,7 +149,7 @@ void zk_snapshots_reset(zk_replica_t *replica)
     snapshots->bytes_trigger = replica->options.snap_bytes_max > 0
                                    ? draw(replica, replica->options.snap_bytes_max)
                                    : INT64_MAX;
-    zk_snapshots_begin_count(replica);
+    restart_counts(replica);
 }
 
 static bool is_due(const zk_snapshots_t *snapshots)
@@ -145,6 +157,30 @@ static bool is_due(const zk_snapshots_t *snapshots)
     return snapshots->bytes > snapshots->bytes_trigger ||
            (snapshots->records > snapshots->records_trigger &&
             snapshots->bytes > snapshots->bytes_least);
+}
+
+/* Records that are logged or applied without a role may be truncated later. */
+static bool has_role(const zk_replica_t *replica)
+{
+    return replica->role == ZK_ROLE_LEADER || replica->role == ZK_ROLE_LEARNER || ZK_MUTATION(snapshot_without_role);
+}
+
+static bool can_begin(const zk_replica_t *replica)
+{
+    return has_role(replica) && !replica->snapshots->awaits_done && !replica->snapshots->has_given_up;
+}
+
+static bool is_applied(const zk_replica_t *replica, int64_t zxid)
+{
+    return zk_zab_last_delivered(replica->zab) >= zxid;
+}
+
+static void roll_after(zk_replica_t *replica, int64_t zxid)
+{
+    zk_action_add(replica, ZK_ACTION_ROLL_LOG, 0);
+    replica->snapshots->rolled_zxid = zxid;
+    if (replica->snapshots->awaited_zxid == 0)
+        replica->snapshots->awaited_zxid = zxid;
 }
 
 static void emit_chunk(zk_replica_t *replica)
@@ -170,6 +206,8 @@ static void begin(zk_replica_t *replica, bool is_extra)
     snapshots->is_needed = false;
     snapshots->unsaved_records = snapshots->deadline_ms = 0;
     snapshots->zxid = zk_walk_zxid(snapshots->walk);
+    if (is_applied(replica, snapshots->awaited_zxid))
+        snapshots->awaited_zxid = is_applied(replica, snapshots->rolled_zxid) ? 0 : snapshots->rolled_zxid;
     action = zk_action_add(replica, ZK_ACTION_SNAPSHOT_BEGIN, 0);
     action->zxid = snapshots->zxid;
     action->size = is_extra ? zk_replica_snapshot_bytes(replica) : snapshots->last_bytes;
@@ -233,7 +271,27 @@ void zk_replica_load_extra(zk_replica_t *replica, int64_t records, int64_t bytes
     replica->snapshots->bytes += bytes;
 }
 
-void zk_snapshots_logged(zk_replica_t *replica, size_t bytes)
+static void begin_wanted(zk_replica_t *replica)
+{
+    zk_snapshots_t *snapshots = replica->snapshots;
+    bool rolls = snapshots->is_wanted || (snapshots->deadline_ms != 0 && replica->mono_ms >= snapshots->deadline_ms);
+    int64_t logged = zk_zab_last_logged(replica->zab);
+    bool is_extra;
+
+    if (!(rolls || snapshots->is_needed) || !can_begin(replica))
+        return;
+    snapshots->is_wanted = false;
+    if (zk_tree_last_zxid(replica->tree) != snapshots->zxid)
+        snapshots->bytes += EXTRA_BYTES;
+    is_extra = !is_due(snapshots);
+    if (!is_extra)
+        zk_snapshots_reset(replica);
+    if (rolls && (!is_extra || is_applied(replica, logged)))
+        roll_after(replica, logged);
+    begin(replica, is_extra);
+}
+
+void zk_snapshots_logged(zk_replica_t *replica, int64_t zxid, size_t bytes)
 {
     zk_snapshots_t *snapshots = replica->snapshots;
 
@@ -242,39 +300,24 @@ void zk_snapshots_logged(zk_replica_t *replica, size_t bytes)
         snapshots->deadline_ms = replica->mono_ms + POSTPONED_MS_MAX;
     if (snapshots->walk != NULL)
         give_up_if_too_costly(replica);
-    if ((replica->role == ZK_ROLE_NONE || replica->role == ZK_ROLE_READ_ONLY) &&
-        !ZK_MUTATION(snapshot_without_role))
-        return; /* records logged without a role may be truncated later */
-    if (!is_due(snapshots) || snapshots->has_given_up)
+    if (snapshots->is_needed) /* a start begins a new log too, and the server may stop before the next tick */
+        begin_wanted(replica);
+    if (!has_role(replica) || !is_due(snapshots) || snapshots->has_given_up)
         return;
     if (snapshots->awaits_done && (replica->options.snap_follows_size || snapshots->is_extra))
         return; /* begins as soon as that one is done */
     zk_snapshots_reset(replica);
-    zk_action_add(replica, ZK_ACTION_ROLL_LOG, 0);
     if (snapshots->awaits_done)
         zk_warn("Too busy to snap, skipping");
-    else
-        begin(replica, false);
+    roll_after(replica, zxid);
 }
 
-static void begin_wanted(zk_replica_t *replica)
+void zk_snapshots_run(zk_replica_t *replica)
 {
-    zk_snapshots_t *snapshots = replica->snapshots;
-    bool rolls = snapshots->is_wanted || (snapshots->deadline_ms != 0 && replica->mono_ms >= snapshots->deadline_ms);
-    bool is_extra;
+    int64_t awaited = replica->snapshots->awaited_zxid;
 
-    if (!(rolls || snapshots->is_needed) || snapshots->awaits_done || snapshots->has_given_up ||
-        replica->role == ZK_ROLE_NONE || replica->role == ZK_ROLE_READ_ONLY)
-        return;
-    snapshots->is_wanted = false;
-    if (zk_tree_last_zxid(replica->tree) != snapshots->zxid)
-        snapshots->bytes += EXTRA_BYTES;
-    is_extra = !is_due(snapshots);
-    if (!is_extra)
-        zk_snapshots_reset(replica);
-    if (rolls)
-        zk_action_add(replica, ZK_ACTION_ROLL_LOG, 0);
-    begin(replica, is_extra);
+    if (awaited != 0 && can_begin(replica) && (is_applied(replica, awaited) || ZK_MUTATION(snapshot_without_role)))
+        begin(replica, false);
 }
 
 void zk_snapshots_want(zk_replica_t *replica)

@@ -13,8 +13,10 @@ void zk_snapshots_destroy(zk_snapshots_t *snapshots);
 void zk_snapshots_reset(zk_replica_t *replica);
 /* Restart the counts: a snapshot on disk holds the present tree. */
 void zk_snapshots_begin_count(zk_replica_t *replica);
-/* A record of BYTES was appended to the log: begin a snapshot if one is due. */
-void zk_snapshots_logged(zk_replica_t *replica, size_t bytes);
+/* The record of ZXID, of BYTES, was appended to the log: roll the log if a snapshot is due. */
+void zk_snapshots_logged(zk_replica_t *replica, int64_t zxid, size_t bytes);
+/* Begin the snapshot that follows a roll, if the txns of the old log are applied. */
+void zk_snapshots_run(zk_replica_t *replica);
 /* A record of BYTES above the snapshot was replayed from the log. */
 void zk_snapshots_replayed(zk_replica_t *replica, size_t bytes);
 

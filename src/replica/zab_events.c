@@ -79,7 +79,7 @@ static void append_log(zk_replica_t *replica, const zk_zab_output_t *output)
 
     append->zxid = output->zxid;
     append->blob = output->blob;
-    zk_snapshots_logged(replica, bytes);
+    zk_snapshots_logged(replica, output->zxid, bytes);
 }
 
 static void save_epoch(zk_replica_t *replica, const zk_zab_output_t *output)

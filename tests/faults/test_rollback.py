@@ -69,11 +69,11 @@ def test_a_snapshot_with_an_unexpected_digest(ours, roll_back):
 @pytest.mark.parametrize('release, op, size, error', [('3.9.6', w.CREATE, 3000000, 'Unreasonable length'),
                                                       ('3.4.14', w.CREATE2, 1, 'Unsupported Txn')])
 def test_a_record_before_the_snapshot(ours, roll_back, release, op, size, error):
-    server = Server(ours, {'snapCount': 100, 'jute.maxbuffer': 4000000}).start()
+    server = Server(ours, {'snapCount': 20, 'jute.maxbuffer': 4000000}).start()
     client = Client(server)
     client.do(op, w.create('/a', bytes(size)))
     client.delete('/a')
-    write_until(client, lambda: zxid_of(snapshots(server)[-1]) > 0, 'a snapshot', 5)
+    write_until(client, lambda: zxid_of(snapshots(server)[-1]) > 0, 'a snapshot')  # single writes: it ends in the first log
     server.stop()
     for later in snapshots(server)[2:]:
         later.unlink()

@@ -208,9 +208,11 @@ def test_a_restart_neither_closes_an_open_past_nor_opens_a_closed_one(ours, cli)
     server = Server(ours, {'snapCount': '10', 'autopurge.purgeInterval': '0'}).start()
     after = write_and_delete(w.OPEN_ACL)
     write_a_snapshot(server)
+    server.cfg['snapCount'] = '1000'  # the next deletions must be replayed from the log
     server.restart()
     assert told(after) == ('/app/key', 'value', False)
     after = write_and_delete(w.CREATOR_ACL)
+    server.cfg['snapCount'] = '10'
     server.restart()
     assert told(after) == ('/app', None, False)  # only the delete of /app
     for _ in range(2):

@@ -2,6 +2,8 @@
 
 import pytest
 
+from harness.data_files import zxid_of
+from harness.waiting import wait_for
 from operations import plans
 from operations.ledger import Finding
 from operations.search import differences
@@ -28,6 +30,20 @@ def test_seed(build, seed):
 @pytest.mark.parametrize('name', PLANS)
 def test_plan(build, name):
     Operator(PLANS[name], build).play()
+
+
+@pytest.mark.parametrize('layout, ids', [('standalone', '1'), ('ensemble', '123')])
+def test_the_newest_snapshot_and_the_newest_log_are_enough(build, layout, ids):
+    class Patient(Operator):
+        def stop(self, machines, is_kill=False):
+            for machine in (machine for machine in machines if machine.role()):
+                wait_for(lambda: zxid_of(machine.snapshots()[-1]) + 1 >= zxid_of(machine.logs()[-1]),
+                         f'a snapshot of {machine} that reaches its newest log')
+            super().stop(machines, is_kill)
+
+    operator = Patient(f'{layout} snapCount=10; settle; write; write; write; stop {ids}; keep_newest {ids} 1; settle', build)
+    operator.play()
+    assert not operator.rounds[-1].problems and not operator.rounds[-1].missing
 
 
 class Saboteur(Operator):

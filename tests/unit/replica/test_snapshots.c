@@ -98,6 +98,48 @@ static void a_needed_snapshot_begins_once_and_does_not_roll_the_log(void)
     CU_ASSERT_EQUAL(fixture_rolls(), 0);
 }
 
+static void log_a_session(void)
+{
+    client_t *late = client_open();
+
+    client_send_connect(late, 0, NULL, 10000, 0);
+    client_hang_up(late);
+}
+
+static void a_snapshot_waits_for_the_old_log_but_not_for_later_logs(void)
+{
+    restart_with(2); /* rolls after each second record */
+    fixture_auto_sync(false);
+    for (int i = 0; i < 5; i++)
+        log_a_session();
+    CU_ASSERT_EQUAL(fixture_rolls(), 3);
+    CU_ASSERT_FALSE(fixture_snapshot_running());
+    fixture_sync_to(2);
+    CU_ASSERT_EQUAL(fixture_snapshot_zxid(), 2);
+    fixture_sync();
+    finish_the_snapshot();
+    fixture_snapshot_done(false);
+    CU_ASSERT_EQUAL(fixture_snapshot_zxid(), 6);
+}
+
+static void a_backup_with_writes_in_flight_begins_at_once_and_does_not_roll(void)
+{
+    restart_with(1000000);
+    fixture_auto_sync(false);
+    log_a_session();
+    fixture_event(ZK_EVENT_SNAPSHOT_WANTED);
+    CU_ASSERT_TRUE(fixture_snapshot_running());
+    CU_ASSERT_EQUAL(fixture_rolls(), 0);
+}
+
+static void a_needed_snapshot_begins_with_the_first_write(void)
+{
+    restart_with(1000000);
+    zk_replica_need_snapshot(fixture_replica());
+    log_a_session();
+    CU_ASSERT_TRUE(zk_replica_saving(fixture_replica()).is_in_progress);
+}
+
 /* ---- without configured limits ---- */
 
 enum { LARGE_ZNODES = 50, LARGE_BYTES = 10000, SMALL_WRITES = 60000 };
@@ -382,14 +424,8 @@ static void sessions_are_first_in_a_snapshot_and_only_those_of_its_zxid(void)
     restart_with(100);
     client_connect();
     fixture_auto_sync(false);
-    while (!fixture_snapshot_running()) {
-        client_t *late = client_open();
-
-        client_send_connect(late, 0, NULL, 10000,
-                            0); /* proposed, never applied before the snapshot */
-        client_hang_up(late);
-        CU_ASSERT_TRUE_FATAL(fixture_logged() < 200);
-    }
+    log_a_session(); /* proposed, never applied before the snapshot */
+    fixture_event(ZK_EVENT_SNAPSHOT_WANTED);
     reader = zk_reader(zk_buffer_bytes(fixture_snapshot_bytes()),
                        zk_buffer_size(fixture_snapshot_bytes()));
     CU_ASSERT_EQUAL(zk_read_int(&reader), 2);
@@ -475,6 +511,12 @@ static void closing_a_large_session_cancels_a_snapshot(void)
 }
 
 static const zk_test_t tests[] = {
+    {"a snapshot waits for the old log, but not for later logs",
+     a_snapshot_waits_for_the_old_log_but_not_for_later_logs},
+    {"a backup with writes in flight begins at once and does not roll",
+     a_backup_with_writes_in_flight_begins_at_once_and_does_not_roll},
+    {"a needed snapshot begins with the first write",
+     a_needed_snapshot_begins_with_the_first_write},
     {"closing a large session cancels a snapshot",
      closing_a_large_session_cancels_a_snapshot},
     {"a snapshot whose disk hangs takes no second tree",
