@@ -381,7 +381,7 @@ const story_t sim_stories_holding[] = {
     {"no hold after syncLimit", "a server that is cut off keeps no client longer than ZooKeeper",
      "cut_off_server_holds", writing_with_leases, cut_off_for_sync_limit, 2},
     {"snapshot events", "watches fire for the changes that a snapshot brings", "snapshot_fires_no_watches",
-     one_time_watches, watchers_wait, 4},
+     one_time_watches, watchers_wait, 16},
     {"hidden znodes", "a client whose watch may have missed a znode in a snapshot is closed", "snapshot_hides_znodes",
      coming_and_going, watchers_wait, 4},
     {"moved", "writes of a connection that its client has left do not follow its later ones", "held_although_moved",
