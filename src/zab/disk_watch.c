@@ -5,16 +5,18 @@
  * the newest proposal takes to its own disk, and how long to the disks of a quorum without it.
  *
  *   its disk   when                                                                    a leader then
- *   hangs      it finishes nothing for disk_timeout_ms, while the others finish        hands over
+ *   hangs      it finishes nothing for disk_timeout_ms, while the others finish        may hand over
  *              later proposals, each in a quarter of that time
  *   hangs      it finishes nothing for sync_limit, whatever the others do              steps down
- *   is slow    for five times disk_timeout_ms it takes ten times as long as the        hands over
+ *   is slow    for five times disk_timeout_ms it takes ten times as long as the        may hand over
  *              others, and a twentieth of disk_timeout_ms at least
  *
  * So disks that are slow together cause no handover, and neither does a pause of this process, which is not counted.
  * No role begins before the disk has done its work (roles.c), so a server whose disk hangs stays out until then.
  *
- * These handovers are voluntary, and handover.c limits them, unless commits wait for the hung disk.
+ * A former leader needs its disk to rejoin.  Until then it serves no clients, and confirms no leases for the others.
+ * So a leader hands over only if commits wait for its disk, or if it is about to step down anyway.  handover.c limits
+ * these handovers, unless commits wait for a hung disk.
  *
  * With a disk_timeout_ms of 0, only the sync_limit rule applies.  The probes still run, because the timeouts of
  * silence.c and handover.c depend on the write latency. */
@@ -178,6 +180,15 @@ static void time_own(zk_zab_t *zab)
 
 /* ---- consequences ---- */
 
+/* Has keeping the role become more costly than a handover?  Stepping down would cause an election. */
+static bool cannot_continue(const zk_zab_t *zab)
+{
+    const zk_disk_watch_t *watch = &zab->disk_watch;
+
+    return blocks_commits(zab) || ZK_MUTATION(harmless_disk_ends_lead) ||
+           (watch->is_hung && watch->running_ms - watch->moved_ms > zk_machine_ms(zab, zab->options.sync_limit - 1));
+}
+
 static void hand_over(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
     const zk_disk_watch_t *watch = &zab->disk_watch;
@@ -185,7 +196,8 @@ static void hand_over(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     bool is_slow = watch->is_slow && !ZK_MUTATION(slow_leader_keeps_role);
     zk_handover_cause_t cause = is_hung ? ZK_HANDOVER_HUNG_DISK : ZK_HANDOVER_SLOW_DISK;
 
-    if ((!is_hung && !is_slow) || zk_handover_refusal(zab, ZK_HANDOVER_ANY) != ZK_HANDOVER_POSSIBLE)
+    if ((!is_hung && !is_slow) || !cannot_continue(zab) ||
+        zk_handover_refusal(zab, ZK_HANDOVER_ANY) != ZK_HANDOVER_POSSIBLE)
         return;
     if (zk_handover_wait_ms(zab, cause) == 0 || (is_hung && blocks_commits(zab) && !ZK_MUTATION(limit_blocks_commits)))
         zk_handover_begin(zab, ZK_HANDOVER_ANY, cause, outputs);

@@ -367,7 +367,7 @@ void zk_standing_take_list(zk_zab_t *zab, const zk_server_list_t *list, zk_zab_o
 void zk_disk_watch_tick(zk_zab_t *zab);
 /* This server begins to serve. */
 void zk_disk_watch_begin(zk_zab_t *zab);
-/* After each event: compare the disks, and as leader hand over if ours hangs or is slow. */
+/* After each event: compare the disks, and as leader hand over if ours prevents commits. */
 void zk_disk_watch_progress(zk_zab_t *zab, zk_zab_outputs_t *outputs);
 /* How long a write to this server's disk is expected to take. */
 int64_t zk_disk_watch_write_ms(const zk_zab_t *zab);

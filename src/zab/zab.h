@@ -124,7 +124,7 @@ typedef struct zk_zab_options {
     int64_t link_bytes_max;    /* output that may wait for one learner during its synchronisation,
                                 * and input during our own reload; 0: 256 MiB */
     int64_t disk_bytes_max;    /* a leader commits no further ahead of its own disk; 0: no limit */
-    int32_t disk_timeout_ms;   /* a leader whose disk alone hangs so long hands over (disk_watch.c); 0: it does not */
+    int32_t disk_timeout_ms;   /* a disk that alone writes nothing for so long is hung (disk_watch.c); 0: disabled */
     int64_t first_counter; /* of each epoch that this server leads; 0: 1.  For tests of the end of
                             * an epoch's counters; must be the same on all members */
     uint64_t random_seed;

@@ -45,11 +45,15 @@ def test_only_tolerances_and_trade_offs_are_accepted(ours, expected):
 
 
 @pytest.mark.parametrize('exposure', [
-    Exposure(isolated=4), Exposure(led=True, sync_delay=3), Exposure(led=True, unresponsive=1, link_delay=0.2)])
+    Exposure(isolated=4), Exposure(led=True, unresponsive=1, sync_delay=3), Exposure(led=True, unresponsive=1, link_delay=0.2)])
 def test_a_trade_off_excuses_one_move_of_the_clients_of_one_server(exposure):
     assert findings(result(0, exposure, 1, wait=5.5, disconnects=1)) == set()
     assert findings(result(1, exposure, 1, wait=5.5, disconnects=1)) == {'wait', 'disconnects'}
     assert findings(result(0, exposure, 1, wait=11, disconnects=2, expired=1)) == {'wait', 'disconnects', 'expired'}
+
+
+def test_a_slow_disk_alone_excuses_no_change_of_leader():
+    assert findings(result(0, Exposure(led=True, sync_delay=3), 1, wait=4, disconnects=1)) == {'wait', 'disconnects'}
 
 
 def test_a_failover_excuses_nothing_if_it_was_known_to_cost_more_than_the_stall():

@@ -70,10 +70,6 @@ def has_failed_over(plan, ours):
                                       for each in fault.occurrences())
 
 
-def has_left_slow_disk(ours):
-    return ours.elections > 0 and any(server.led and server.sync_delay > server.quorum_sync_delay for server in ours.servers.values())
-
-
 def fault_cost(plan, client, server):
     """The wait and the disconnections that the faults alone cause CLIENT at SERVER."""
     read_timeout, delay, overdue = plan.timeout * 2 / 3, server.unresponsive, 0
@@ -100,7 +96,7 @@ def client_limits(plan, ours, theirs, index):
         wait += min(isolated, HOLD)
         disconnects += sum(server.isolated + RENEWAL > lease + HOLD for server in visited)
     # A server with slow links or disks needs seconds to follow a new leader. Only a change with a cause counts.
-    if has_failed_over(plan, ours) or has_left_slow_disk(ours) or (ours.elections and theirs.elections):
+    if has_failed_over(plan, ours) or (ours.elections and theirs.elections):
         slow = [server for server in visited if server.link_delay or server.sync_delay or server.quorum_sync_delay]
         wait += max((max(2 * HOLD, EPOCH_SYNCS * server.quorum_sync_delay) for server in slow), default=0)
         disconnects += bool(slow)
@@ -124,8 +120,7 @@ def client_limits(plan, ours, theirs, index):
 
 def lock_limit(plan, ours, theirs):
     """The sessions of a silent or lagging server, and all sessions during a stall, expire later."""
-    limit = theirs.lock + 2 * TICK + plan.timeout * (ours.elections > theirs.elections and
-                                                     (has_failed_over(plan, ours) or has_left_slow_disk(ours)))
+    limit = theirs.lock + 2 * TICK + plan.timeout * (ours.elections > theirs.elections and has_failed_over(plan, ours))
     for fault in plan.faults:
         if fault.kind == 'repeated stalls':
             limit += 3 * fault.length

@@ -1,5 +1,6 @@
 """steps.py -- holds the steps that many tests of ensembles take."""
 
+import contextlib
 from pathlib import Path
 
 import pytest
@@ -14,6 +15,7 @@ from harness.trees import same_tree
 from harness.waiting import wait_for
 
 PATIENT = {'syncLimit': '60'}
+LITTLE_MEMORY = {'memoryLimitInMb': 128}
 # For tests of which Java's result is of interest, but says nothing about our server.
 with_java_if_long = pytest.mark.parametrize(
     'kind', ['ours', pytest.param('java', marks=(pytest.mark.java, pytest.mark.long))], indirect=True)
@@ -123,3 +125,11 @@ def assert_nothing_lost(ensemble, load, sessions_kept=False, left_out=None):
     load.stop()
     ensemble.wait_for_same_zxid()
     load.check(same_tree(ensemble.up(), left_out), sessions_kept)
+
+
+def outrun_disk(follower):
+    """Writes more than a leader with LITTLE_MEMORY commits ahead of its own disk."""
+    with Client(follower) as client, contextlib.suppress(OSError):  # on a busy machine, a handover can outlast holdClientsMs
+        for _ in range(10):
+            client.set('/', bytes(1000000))
+        client.set('/', b'')

@@ -31,6 +31,8 @@ def play_round(counters, disruption):
     epoch, leader = steps.epoch_of(ensemble), ensemble.leader()
     offsets = {member: member.log_size() for member in ensemble}
     with disruption(leader):
+        if disruption is disk_hung and not options.long:
+            steps.outrun_disk(leader.others()[0])
         print(disruption.__name__, leader, 'then', leader.wait_for_successor())  # a failure shows the rounds
         counters.wait_for_progress(leader.others())
     counters.wait_for_progress(ensemble.settle())
@@ -45,17 +47,12 @@ def assert_unnoticed(counters, disruption):
         disconnected, elections = play_round(counters, disruption)
         if not disconnected or elections == 1:
             break
-        if disruption is disk_hung:  # only a restart lifts the limit on such handovers
-            for member in counters.ensemble:
-                member.stop()
-                member.launch()
-                counters.wait_for_progress(counters.ensemble.settle())
     assert disconnected == [], '%s, with %d elections' % (disruption.__name__, elections)
 
 
 @pytest.mark.no_retry('checks for lost writes')
 def test_clients_of_the_other_servers_see_no_disconnect_and_all_counts_are_exact(build):
-    cfg = options.size({**HOLD, 'syncLimit': PATIENCE, 'initLimit': PATIENCE}, {})
+    cfg = options.size({**HOLD, **steps.LITTLE_MEMORY, 'syncLimit': PATIENCE, 'initLimit': PATIENCE}, {})
     counters = start('ours-ours-ours', build, cfg, options.size(30, 100))
     for _ in range(options.rounds or options.size(1, 30)):
         for disruption in DISRUPTIONS.values():

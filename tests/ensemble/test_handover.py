@@ -4,6 +4,7 @@ import pytest
 
 from ensemble import steps
 from harness import web
+from harness.client import Client
 from harness.disk import Disk
 from harness.ensemble import SNAP, Synchronisations
 from harness.processes import run
@@ -35,12 +36,18 @@ def test_a_leader_that_is_stopped_names_its_successor(ours):
 
 
 @pytest.mark.no_retry('checks for lost writes')
-def test_a_leader_whose_disk_hangs_hands_over_and_is_not_ready(ours):
-    ensemble = steps.patient([ours] * 3, cfg={'syncLimit': 100000, 'leaderDiskTimeoutMs': None})
+def test_a_leader_whose_disk_hangs_is_not_ready_and_hands_over_only_when_commits_wait(ours):
+    ensemble = steps.patient([ours] * 3, cfg={'syncLimit': 100000, 'leaderDiskTimeoutMs': None, **steps.LITTLE_MEMORY})
     disks = {web.with_admin(member): Disk(member) for member in ensemble}
     load = steps.load_on(ensemble.start())
     leader = ensemble.leader()
+    client, follower = Client(leader), ensemble.followers()[0]
     with disks[leader].hangs():
+        wait_for(lambda: web.ask(leader, '/readyz').status == 503, 'the leader to report its disk')
+        load.wait_for_progress()
+        client.create('/committed')
+        assert leader.role() == LEADER and 'Handing over' not in leader.log()
+        steps.outrun_disk(follower)
         wait_for(lambda: any(m.role() == LEADER for m in ensemble if m is not leader), 'another leader')
         answer = web.ask(leader, '/readyz')
         assert (answer.status, answer.text) == (503, 'not ready: stepping down; its disk hangs\n')

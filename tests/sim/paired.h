@@ -78,7 +78,6 @@ typedef struct sim_paired_result {
     int64_t elections, departures; /* new epochs; voters that have left their role, also to return to it */
     int64_t quorum_sync_ms;        /* the longest sync time of the fastest quorum */
     bool was_leader_silent;        /* for leaderTimeoutMs, and for the known cost of a new epoch */
-    bool was_leader_slow;          /* its disk, compared with those of a quorum */
 } sim_paired_result_t;
 
 /* Run one episode of PLAN on SIM (paired_episode.c). */

@@ -395,7 +395,6 @@ static void measure_leader(episode_t *episode)
         if (episode->slow_quorum_ms - silent_ms > 2 * sync_ms + WRITE_PAUSE_MS) /* the followers have measured it */
             raise_to(&timeout_ms, SIM_PAIRED_EPOCH_SYNCS * sync_ms * sim->config.sync_min_us / SIM_MS);
         episode->result->was_leader_silent |= silent_ms >= timeout_ms;
-        episode->result->was_leader_slow |= leads && server->disk.slow_factor > sync_ms;
     }
 }
 

@@ -96,7 +96,7 @@ static void allow_leader_change(const verdict_t *verdict, const sim_paired_servi
     int64_t wait_ms = 0;
     bool moves = false, has_changed = has_failed_over(verdict);
 
-    has_changed |= verdict->ours->elections > 0 && (verdict->theirs->elections > 0 || verdict->ours->was_leader_slow);
+    has_changed |= verdict->ours->elections > 0 && verdict->theirs->elections > 0;
     for (int role = 0; role < verdict->sim->servers_count; role++) {
         const sim_paired_exposure_t *server = &verdict->ours->servers[role];
         bool is_slow = server->has_slow_link || server->sync_ms > 0 || verdict->ours->quorum_sync_ms > 0;
@@ -159,8 +159,7 @@ void sim_paired_judge(sim_t *sim, const sim_paired_plan_t *plan, int episode, co
         lock_ms += expiry_delay_ms(&verdict, &plan->faults[i]);
         elections += plan->faults[i].kind == SIM_PAIRED_STALLS ? 3 : 1; /* until the backoff exceeds the stalls */
     }
-    if ((ours->was_leader_silent || ours->was_leader_slow) &&
-        (ours->elections > theirs->elections || ours->departures > theirs->departures))
+    if (ours->was_leader_silent && (ours->elections > theirs->elections || ours->departures > theirs->departures))
         lock_ms += plan->config.session_timeout_ms; /* a new leader restarts all timeouts */
     compare(&verdict, "the dead client", "ms until its lock is free", ours->lock_ms, theirs->lock_ms, lock_ms);
     compare(&verdict, "the ensemble", "elections", ours->elections, theirs->elections, elections);

@@ -3,6 +3,7 @@
 
 #include "wire/codec.h"
 #include "wire/packet.h"
+#include "zab/disk_watch.h"
 #include "zab/handover.h"
 
 #define FOR_GOOD_US (3600 * SIM_SECOND)
@@ -67,6 +68,12 @@ static void impatient(sim_config_t *config)
 {
     all_know(config);
     config->disk_timeout_ms = 400;
+}
+
+static void impatient_with_little_memory(sim_config_t *config)
+{
+    impatient(config);
+    config->disk_bytes = 300;
 }
 
 static zk_handover_view_t view_of(const sim_server_t *server)
@@ -330,20 +337,43 @@ static void request_ends_role(sim_t *sim, int variant)
 
 /* ---- disks ---- */
 
+/* When a hung disk causes a handover: once it blocks commits, or else a tick before syncLimit. */
+static int64_t hang_limit_ms(const sim_t *sim)
+{
+    return sim->config.disk_bytes > 0 ? 2500 : 8500;
+}
+
 static void disk_hangs(sim_t *sim, int variant)
 {
     sim_server_t *leader = begin(sim, variant);
 
     sim_disk_hang(&leader->disk, sim->now_us + FOR_GOOD_US, 0);
-    expect_successor(sim, leader, 2, 2500);
+    expect_successor(sim, leader, 2, hang_limit_ms(sim));
     story_commits(sim, 10);
 }
 
-/* Returns the successor of a leader whose disk hung for 3 s. */
+/* The disk counts as hung in variant 0, and as slow in variant 1.  The leader is then needed for a quorum. */
+static void disk_delays_nothing(sim_t *sim, int variant)
+{
+    sim_server_t *leader = begin(sim, variant);
+    int64_t commits = sim->stats.commits;
+
+    story_slow_disk(sim, leader, variant == 0 ? 1000 : 150);
+    story_pass(sim, 12000);
+    if (zk_disk_watch_health(zk_replica_zab(leader->replica)) == ZK_DISK_HEALTH_GOOD)
+        sim_fail(sim, "server %" PRId64 " does not report its disk", leader->sid);
+    if (sim->stats.commits - commits < 100)
+        sim_fail(sim, "commits wait for the disk of server %" PRId64, leader->sid);
+    sim_server_pause(sim, story_follower(sim, 0), 4 * SIM_SECOND);
+    story_pass(sim, 5000);
+    expect_no_pause(sim, leader);
+}
+
+/* Returns the successor of a leader whose disk hung just long enough for a handover. */
 static sim_server_t *hang_briefly(sim_t *sim, sim_server_t *leader)
 {
-    sim_disk_hang(&leader->disk, sim->now_us + 3 * SIM_SECOND, 0);
-    expect_successor(sim, leader, 2, 2500);
+    sim_disk_hang(&leader->disk, sim->now_us + (hang_limit_ms(sim) + 500) * SIM_MS, 0);
+    expect_successor(sim, leader, 2, hang_limit_ms(sim));
     return story_leader(sim, 3);
 }
 
@@ -384,6 +414,17 @@ static void limit_expires(sim_t *sim, int variant)
     hang_briefly(sim, leader);
 }
 
+/* LEADER keeps its role, and does not report its disk during LENGTH_MS. */
+static void expect_good_disk(sim_t *sim, const sim_server_t *leader, int64_t length_ms)
+{
+    int64_t end_us = sim->now_us + length_ms * SIM_MS;
+
+    while (!sim->failed && sim_next(sim, end_us))
+        if (zk_disk_watch_health(zk_replica_zab(leader->replica)) != ZK_DISK_HEALTH_GOOD)
+            sim_fail(sim, "server %" PRId64 " reports its disk", leader->sid);
+    expect_no_pause(sim, leader);
+}
+
 static void disks_together(sim_t *sim, int variant)
 {
     sim_server_t *leader = begin(sim, variant);
@@ -393,8 +434,7 @@ static void disks_together(sim_t *sim, int variant)
         sim_disk_hang(&sim->servers[i].disk, sim->now_us + 3 * SIM_SECOND, 0);
         story_slow_disk(sim, &sim->servers[i], 200);
     }
-    story_pass(sim, 15000);
-    expect_no_pause(sim, leader);
+    expect_good_disk(sim, leader, 15000);
 }
 
 /* All disks take WRITE_MS for a write from LEAD_MS before the handover on.  A new epoch needs four writes in a row. */
@@ -435,8 +475,7 @@ static void last_write_hangs(sim_t *sim, int variant)
     sim_disk_hang(&leader->disk, sim->now_us + 4 * SIM_SECOND, 0);
     story_commits(sim, 2);
     story_hush(sim, true);
-    story_pass(sim, 5000);
-    expect_no_pause(sim, leader);
+    expect_good_disk(sim, leader, 5000);
     story_hush(sim, false);
 }
 
@@ -452,8 +491,7 @@ static void machine_pauses(sim_t *sim, int variant)
     story_pass(sim, 50);
     for (i = 0; i < sim->servers_count; i++)
         sim_server_pause(sim, &sim->servers[i], 2 * SIM_SECOND);
-    story_pass(sim, 4000);
-    expect_no_pause(sim, leader);
+    expect_good_disk(sim, leader, 4000);
     story_hush(sim, false);
 }
 
@@ -509,8 +547,11 @@ const story_t sim_stories_handovers[] = {
     {"stop, silent", "a stop waits a second for a successor", "handover_never_given_up", all_know, stop_unanswered, 2},
     {"last request", "a request that comes as the role ends is not proposed", "request_after_role", all_know,
      request_ends_role, 1},
-    {"disk hangs", "a leader whose disk hangs hands over", "hung_leader_keeps_role", all_know, disk_hangs, 2},
-    {"disk blocks", "... also when commits wait for that disk", "hung_leader_keeps_role", little_memory, disk_hangs, 2},
+    {"disk lags", "a leader keeps its role while the followers commit without its disk", "harmless_disk_ends_lead",
+     impatient, disk_delays_nothing, 2},
+    {"disk hangs", "a leader whose disk hangs hands over before syncLimit", "hung_leader_keeps_role", all_know,
+     disk_hangs, 2},
+    {"disk blocks", "... sooner if commits wait for that disk", "hung_leader_keeps_role", little_memory, disk_hangs, 2},
     {"hangs again", "the next leader with a hung disk serves until syncLimit", "leaders_take_turns", all_know,
      next_disk_hangs, 2},
     {"blocks again", "... unless commits wait for that disk", "limit_blocks_commits", little_memory, next_disk_blocks,
@@ -527,8 +568,8 @@ const story_t sim_stories_handovers[] = {
      last_write_hangs, 2},
     {"all pause", "a pause of the process is not counted against its disk", "pause_counts_for_disk", all_know,
      machine_pauses, 2},
-    {"slow disk", "a leader whose disk stays far slower hands over", "slow_leader_keeps_role", impatient, disk_is_slow,
-     2},
-    {"no turns", "leaders do not take turns if leading makes a disk slow", "successor_ignores_cause", impatient,
-     leading_slows_disks, 1},
+    {"slow disk", "a leader whose far slower disk delays commits hands over", "slow_leader_keeps_role",
+     impatient_with_little_memory, disk_is_slow, 2},
+    {"no turns", "leaders do not take turns if leading makes a disk slow", "successor_ignores_cause",
+     impatient_with_little_memory, leading_slows_disks, 1},
     {NULL, NULL, NULL, NULL, NULL, 0}};

@@ -256,8 +256,8 @@ static void left_for_disk(sim_t *sim, int variant)
     (void)variant;
     sim->config.think_us = 50 * SIM_MS;
     pass(&run, 4);
-    sim_disk_hang(&sim->servers[2].disk, sim->now_us + 3 * SIM_SECOND, 0);
-    pass(&run, 4);
+    sim_disk_hang(&sim->servers[2].disk, sim->now_us + 9 * SIM_SECOND, 0);
+    pass(&run, 10);
     sim->config.think_us = 2 * SIM_SECOND;
     expect_no_change(&run, 590, "server 3 handed over because of its disk");
     expect_change(&run, 90, 3);
