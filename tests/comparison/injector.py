@@ -29,6 +29,12 @@ SPARE_SID = 9
 OBSERVER_MASTER_PORT = 2191
 
 
+def master_of(observer):
+    """The follower that OBSERVER is connected to, or None."""
+    connections = run(*observer.prefix, 'ss', '-Htn', 'state', 'established', f'dport = :{OBSERVER_MASTER_PORT}').stdout
+    return next((member for member in observer.ensemble if re.search(rf'{re.escape(member.host)}]?:{OBSERVER_MASTER_PORT}', connections)), None)
+
+
 class Links(Delay):
     """Delays all packets by `slow` seconds. Those of a quorum connection take `congested[host]` longer to that host."""
 
@@ -58,6 +64,7 @@ class Injector:
         self.sync_delays = dict.fromkeys(self.members, 0)
         self.exposures, self.since = {member: Exposure() for member in self.members}, {}
         self.loading, self.emptied, self.measured = {}, set(), 0
+        self.masters = {}  # by observer, at the beginning of the last congestion
         self.events = []
 
     def _runs(self, member):
@@ -94,6 +101,8 @@ class Injector:
             self.loading[target] = self.plan.log_mb / self.plan.log_read_rate()
         if fault.kind == 'emptied disk':
             self._empty_disk(target)
+        elif fault.kind == 'congestion' and self.plan.observer_master:
+            self.masters = {member: master_of(member) for member in self.members if member.observer}
         elif fault.kind == 'reconfiguration':
             self._reconfigure(target, True)
         elif fault.kind == 'handover' and target and not target.is_java:
@@ -227,5 +236,6 @@ class Injector:
             exposure.sync_delay = max(exposure.sync_delay, self.sync_delays[member])
             exposure.quorum_sync_delay = max(exposure.quorum_sync_delay, quorum_sync)
             exposure.link_delay = max(exposure.link_delay, links[member])
-            exposure.commit_delay = max(exposure.commit_delay, quorum_ack + links[member])
-            exposure.overdue += elapsed * (quorum_ack + links[member] > self.plan.timeout * 2 / 3)
+            commit_delay = quorum_ack + links[member] + links.get(self.masters.get(member), 0)
+            exposure.commit_delay = max(exposure.commit_delay, commit_delay)
+            exposure.overdue += elapsed * (commit_delay > self.plan.timeout * 2 / 3)

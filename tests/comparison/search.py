@@ -19,7 +19,7 @@ from pathlib import Path
 from threading import BrokenBarrierError, Thread
 
 from comparison import plans, verdict
-from comparison.injector import OBSERVER_MASTER_PORT, Injector
+from comparison.injector import OBSERVER_MASTER_PORT, Injector, master_of
 from comparison.probes import LOCK, PROBES, ZNODES, Load, Reader
 from harness import cleanup, disk, network, options, releases, wire as w
 from harness.client import Client
@@ -66,8 +66,8 @@ def start(plan, kind):
             member.launch()
         ensemble.settle(seconds=PATIENCE / 2)
     leader = ensemble.leader()
-    followed = run(*observers[0].prefix, 'ss', '-Htn', f'dport = :{OBSERVER_MASTER_PORT}').stdout if plan.observer_master else ''
-    return sorted(voters, key=lambda member: (member is not leader, f'{member.host}:' not in followed)) + observers
+    followed = master_of(observers[0]) if plan.observer_master else None
+    return sorted(voters, key=lambda member: (member is not leader, member is not followed)) + observers
 
 
 def start_probes(plan, roles):
