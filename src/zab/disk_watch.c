@@ -30,6 +30,7 @@ enum {
     STEP_MS_MAX = 100, /* twice the time between ticks: what lasts longer is a pause of this process */
     PROBE_PAUSE_MS = 20,
     OUTLIER_MS = 30000, /* for how long a single slow write counts if no other write follows */
+    EPOCH_SYNCS = 8,    /* in a row, until a server serves in a new epoch */
     HUNG_FACTOR = 4,
     SLOW_FACTOR = 10,
     SLOW_TIMEOUTS = 5
@@ -139,6 +140,11 @@ int64_t zk_disk_watch_write_ms(const zk_zab_t *zab)
     if (watch->own.zxid != 0)
         return age_ms > watch->write_ms && !ZK_MUTATION(unfinished_write_ignored) ? age_ms : watch->write_ms;
     return age_ms > OUTLIER_MS && !ZK_MUTATION(slow_write_never_expires) ? watch->repeated_write_ms : watch->write_ms;
+}
+
+int64_t zk_disk_watch_epoch_ms(const zk_zab_t *zab)
+{
+    return EPOCH_SYNCS * zk_disk_watch_write_ms(zab);
 }
 
 static bool blocks_commits(const zk_zab_t *zab)

@@ -302,13 +302,25 @@ static bool needs_bypass(const zk_zab_t *zab, const zk_peer_t *peer)
            peer->sid != zab->options.self && zk_server_list_find(zab->voters.servers, peer->sid) != NULL;
 }
 
+/* For how long learners should wait for a heartbeat.  A replaced leader serves its clients again only when its own disk
+ * has entered the new epoch. */
+static int32_t announced_pause_ms(const zk_zab_t *zab)
+{
+    int64_t rejoin_ms = zk_disk_watch_epoch_ms(zab);
+
+    if (zab->state != ZK_SERVER_LEADING || rejoin_ms <= zab->heartbeat.pause_ms ||
+        ZK_MUTATION(failover_ignores_leaders_disk))
+        return zab->heartbeat.pause_ms;
+    return rejoin_ms < INT32_MAX ? (int32_t)rejoin_ms : INT32_MAX;
+}
+
 void zk_heartbeat_send(const zk_zab_t *zab, const zk_peer_t *peer, zk_zab_outputs_t *outputs)
 {
     const zk_heartbeat_t *heartbeat = &zab->heartbeat;
     int64_t confirmed_ms = zk_zab_confirmed_ms(zab);
     beat_t beat = {zab->now_ms, peer->heartbeat.stamp, heartbeat->timeout_ms,
                    (uint8_t)((heartbeat->is_early ? IS_EARLY : 0) | (heartbeat->postpones ? POSTPONES : 0)),
-                   heartbeat->pause_ms, peer->heartbeat.link_id};
+                   announced_pause_ms(zab), peer->heartbeat.link_id};
 
     if (!has_heartbeats(peer))
         return;

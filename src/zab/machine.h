@@ -371,6 +371,8 @@ void zk_disk_watch_begin(zk_zab_t *zab);
 void zk_disk_watch_progress(zk_zab_t *zab, zk_zab_outputs_t *outputs);
 /* How long a write to this server's disk is expected to take. */
 int64_t zk_disk_watch_write_ms(const zk_zab_t *zab);
+/* How long this server's disk would need to enter a new epoch. */
+int64_t zk_disk_watch_epoch_ms(const zk_zab_t *zab);
 /* Has work waited for the disk for sync_limit, without progress? */
 bool zk_disk_watch_hangs(const zk_zab_t *zab);
 /* As leader: does the disk hang, and could the other voters go on without this one? */

@@ -33,7 +33,6 @@
 enum {
     STEP_MS_MAX = 100, /* twice the time between ticks: what lasts longer is a pause */
     GAPS_WINDOW_MS = 30000,
-    EPOCH_SYNCS = 8,      /* in a row, until a new leader serves */
     EPOCH_ROUND_TRIPS = 4 /* the connection, LEADERINFO, NEWLEADER and UPTODATE */
 };
 
@@ -113,7 +112,7 @@ static bool misses(const zk_zab_t *zab)
 /* How long a new epoch would take if its quorum needed this server. */
 static int64_t epoch_cost_ms(const zk_zab_t *zab)
 {
-    return (ZK_MUTATION(failover_ignores_write_latency) ? 0 : EPOCH_SYNCS * zk_disk_watch_write_ms(zab)) +
+    return (ZK_MUTATION(failover_ignores_write_latency) ? 0 : zk_disk_watch_epoch_ms(zab)) +
            (ZK_MUTATION(failover_ignores_link_lag) ? 0 : EPOCH_ROUND_TRIPS * zab->heartbeat.link_lag_ms);
 }
 

@@ -384,18 +384,29 @@ static void flapping_member(sim_t *sim, int variant)
         sim_fail(sim, "one member has caused an election");
 }
 
-static void stall_with_slow_disks(sim_t *sim, int variant)
+/* Either the leader's disk is slow, or those of its followers are. */
+static void stall_beside_slow_disks(sim_t *sim, int variant, bool is_leader_slow)
 {
     sim_server_t *leader = begin(sim, variant);
 
     for (int i = 0; i < sim->servers_count; i++)
-        story_slow_disk(sim, &sim->servers[i], 1000);
+        story_slow_disk(sim, &sim->servers[i], (&sim->servers[i] == leader) == is_leader_slow ? 1000 : 1);
     story_pass(sim, 6000);
     sim_server_pause(sim, leader, SIM_SECOND);
     story_pass(sim, 2000);
     for (int i = 0; i < sim->servers_count; i++)
         story_slow_disk(sim, &sim->servers[i], 1);
     expect_no_change(sim);
+}
+
+static void stall_with_slow_disks(sim_t *sim, int variant)
+{
+    stall_beside_slow_disks(sim, variant, false);
+}
+
+static void stall_of_slow_leader(sim_t *sim, int variant)
+{
+    stall_beside_slow_disks(sim, variant, true);
 }
 
 static void stall_during_first_slow_write(sim_t *sim, int variant)
@@ -543,6 +554,8 @@ const story_t sim_stories_silence[] = {
      stall_with_slow_disks, 3},
     {"slow-at-stall", "the same if the first slow write has not finished", "unfinished_write_ignored",
      with_disk_timeout, stall_during_first_slow_write, 3},
+    {"slow-rejoin", "a short stall does not replace a leader that would rejoin slowly", "failover_ignores_leaders_disk",
+     with_disk_timeout, stall_of_slow_leader, 3},
     {"slow-once", "one slow write does not delay a much later failover", "slow_write_never_expires", with_disk_timeout,
      failure_long_after_slow_write, 2},
     {"all-pause", "a pause of all servers causes no election", "own_pause_counts", three, all_pause, 2},
