@@ -9,6 +9,7 @@
  *      line, the version, and has no effect. */
 #include "config/draft.h"
 
+#include <stdatomic.h>
 #include <string.h>
 #include <apr_lib.h>
 #include <apr_strings.h>
@@ -25,6 +26,7 @@ typedef struct draft_sync {
     apr_file_t *file; /* NULL: PATH is a directory */
     plat_thread_t thread;
     bool has_thread;
+    atomic_bool is_running;
     apr_status_t status;
 } draft_sync_t;
 
@@ -33,6 +35,7 @@ enum { LIST_FILE, STATIC_FILE, NEXT_FILE, DIRECTORY, SYNCS };
 struct zk_config_draft {
     apr_pool_t *pool;
     const zk_config_t *config;
+    int64_t version;
     zk_config_texts_t texts;
     apr_time_t changed; /* the ctime of zoo.cfg, whose permissions the files have */
     draft_sync_t syncs[SYNCS];
@@ -51,10 +54,12 @@ static void run_sync(void *baton)
         zk_note(&note, sync->status, "cannot sync '%s'", sync->path);
         zk_error("The server list is not saved: %s", note.text);
     }
+    atomic_store(&sync->is_running, false);
 }
 
 static void start_sync(draft_sync_t *sync)
 {
+    atomic_store(&sync->is_running, true);
     sync->has_thread = plat_thread_start(&sync->thread, run_sync, sync) == APR_SUCCESS;
     if (!sync->has_thread)
         run_sync(sync);
@@ -128,7 +133,7 @@ zk_config_draft_t *zk_config_draft_begin(const zk_config_t *config, const zk_ser
         return NULL;
     apr_pool_create_ex(&own, pool, zk_pool_abort, NULL);
     draft = apr_palloc(own, sizeof(*draft));
-    *draft = (zk_config_draft_t){.pool = own, .config = config};
+    *draft = (zk_config_draft_t){.pool = own, .config = config, .version = servers->version};
     draft->changed = change_time(draft);
     texts = &draft->texts;
     apr_pool_pre_cleanup_register(own, draft, clean_up);
@@ -144,6 +149,25 @@ zk_config_draft_t *zk_config_draft_begin(const zk_config_t *config, const zk_ser
         apr_pstrmemdup(own, texts->list_path, (size_t)(apr_filepath_name_get(texts->list_path) - texts->list_path));
     start_sync(&draft->syncs[DIRECTORY]);
     return draft;
+}
+
+bool zk_config_draft_is_for(const zk_config_draft_t *draft, const zk_server_list_t *servers)
+{
+    return draft != NULL && draft->version == servers->version;
+}
+
+bool zk_config_draft_is_syncing(zk_config_draft_t *draft, int32_t wait_ms)
+{
+    int64_t until_ms = plat_monotonic_ms() + wait_ms;
+
+    for (int kind = 0; draft != NULL && kind < SYNCS; kind++) {
+        while (atomic_load(&draft->syncs[kind].is_running)) {
+            if (plat_monotonic_ms() >= until_ms)
+                return true;
+            apr_sleep(apr_time_from_msec(1));
+        }
+    }
+    return false;
 }
 
 bool zk_config_draft_commit(zk_config_draft_t *draft, const zk_server_list_t *before, const zk_server_list_t *servers)

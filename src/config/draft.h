@@ -13,6 +13,12 @@ zk_config_draft_t *zk_config_draft_begin(const zk_config_t *config, const zk_ser
                                          const zk_server_list_t *servers, const zk_server_list_t *proposed,
                                          apr_pool_t *pool);
 
+/* Was DRAFT, which may be NULL, made for the version of SERVERS? */
+bool zk_config_draft_is_for(const zk_config_draft_t *draft, const zk_server_list_t *servers);
+
+/* Wait up to WAIT_MS for the syncs of DRAFT, which may be NULL.  Returns whether one is still in progress. */
+bool zk_config_draft_is_syncing(zk_config_draft_t *draft, int32_t wait_ms);
+
 /* As zk_config_save_servers, but a power failure before zk_config_draft_end may restore the previous zoo.cfg.  Returns
  * false, and leaves zoo.cfg unchanged, if DRAFT is NULL, has failed, or was made for another list or zoo.cfg. */
 bool zk_config_draft_commit(zk_config_draft_t *draft, const zk_server_list_t *before, const zk_server_list_t *servers);

@@ -12,7 +12,11 @@
 #include "membership/quorum.h"
 #include "server/settings.h"
 
-enum { SAVE_PAUSE_MS_MIN = 1000, SAVE_PAUSE_MS_MAX = 16000 };
+enum {
+    SAVE_PAUSE_MS_MIN = 1000,
+    SAVE_PAUSE_MS_MAX = 16000,
+    DRAFT_WAIT_MS = 250 /* so that on a healthy disk the files change before the response, as in ZooKeeper */
+};
 
 /* Another program has a file of the configuration open: try again later, after ever longer pauses. */
 static void put_off_saving(zk_server_t *server)
@@ -46,6 +50,30 @@ static bool keeps_quorum(const zk_server_list_t *before, const zk_server_list_t 
     return zk_quorum_reached(before, stays);
 }
 
+static void begin_late_draft(zk_server_t *server, const zk_server_list_t *servers)
+{
+    zk_config_draft_end(&server->draft);
+    server->draft = zk_config_draft_begin(server->config, server->saved, servers, NULL, server->pool);
+}
+
+/* Returns true if the files for the committed list SERVERS are still syncing, and this server may continue meanwhile.
+ * After a crash it then starts as if it had missed the commit.  The files stay at most one change behind. */
+static bool syncs_in_background(zk_server_t *server, const zk_server_list_t *servers)
+{
+    bool is_new = servers->version != server->servers->version;
+
+    if (!may_sync_later(server) || !keeps_quorum(server->saved, servers) ||
+        (is_new && server->saved->version != server->servers->version))
+        return false;
+    if (is_new && !zk_config_draft_is_for(server->draft, servers)) { /* an observer receives no proposal */
+        zk_patience_t patience = zk_file_set_patience(ZK_PATIENCE_MOMENT);
+
+        begin_late_draft(server, servers);
+        zk_file_set_patience(patience);
+    }
+    return zk_config_draft_is_syncing(server->draft, is_new ? DRAFT_WAIT_MS : 0);
+}
+
 static apr_status_t save_committed(zk_server_t *server, const zk_server_list_t *servers, apr_pool_t *scratch,
                                    zk_note_t *note)
 {
@@ -53,9 +81,8 @@ static apr_status_t save_committed(zk_server_t *server, const zk_server_list_t *
 
     if (is_saved && may_sync_later(server) && keeps_quorum(server->saved, servers))
         return APR_SUCCESS;
-    if (!is_saved) { /* an observer receives no proposal, but a late draft still syncs its files in parallel */
-        zk_config_draft_end(&server->draft);
-        server->draft = zk_config_draft_begin(server->config, server->saved, servers, NULL, server->pool);
+    if (!is_saved) { /* even a late draft syncs its files in parallel */
+        begin_late_draft(server, servers);
         is_saved = zk_config_draft_commit(server->draft, server->saved, servers);
     }
     zk_config_draft_end(&server->draft);
@@ -72,6 +99,7 @@ static apr_status_t save_proposed(zk_server_t *server, const zk_server_list_t *n
         int64_t self = server->config->server_id;
         zk_server_list_t *servers = zk_server_list_with_hosts(next, server->saved, &self);
 
+        (void)zk_config_save_next(server->config, NULL, scratch, note); /* of a list that has only just been saved */
         server->draft = zk_config_draft_begin(server->config, server->saved, servers, next, server->pool);
         zk_server_list_release(servers);
     }
@@ -117,8 +145,10 @@ static void save(zk_server_t *server, const zk_server_list_t *servers, const zk_
 /* An attempt syncs files on the main thread, so none is made while zoo.cfg, which is written last, is still open. */
 void zk_server_save_servers(zk_server_t *server)
 {
-    if (server->save_pause_ms == 0)
+    if ((server->save_pause_ms == 0 && !server->awaits_draft) ||
+        (!server->stopping && zk_config_draft_is_syncing(server->draft, 0)))
         return;
+    server->awaits_draft = false;
     if (server->servers->version != server->saved->version && plat_file_is_in_use(server->config->file))
         put_off_saving(server);
     else
@@ -264,7 +294,9 @@ void zk_server_use_servers(zk_server_t *server)
 
     zk_peers_flush(server->peers); /* the heartbeats that announce this pause */
     zk_peers_use_servers(server->peers, servers, next);
-    save(server, servers, proposed);
+    server->awaits_draft = proposed == NULL && syncs_in_background(server, servers);
+    if (!server->awaits_draft)
+        save(server, servers, proposed);
     move_client_ports(server, servers);
     zk_source_set_quorum_size(server->source, servers->voters_count);
     zk_server_list_release(next);

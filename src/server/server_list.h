@@ -8,7 +8,7 @@
  * where the list in force says. */
 void zk_server_use_servers(zk_server_t *server);
 
-/* Write the lists to the files of the configuration, if another program has prevented that. */
+/* Write the lists to the files of the configuration, if another program or a slow disk has prevented that. */
 void zk_server_save_servers(zk_server_t *server);
 
 /* PORT at HOST, which may be NULL or a wildcard. */

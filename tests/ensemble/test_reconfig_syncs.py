@@ -48,3 +48,43 @@ def test_a_member_that_cannot_recover_with_the_old_list_syncs_before_it_responds
     disks[leader].slow_down()
     admin.do(w.RECONFIG, w.reconfig(leaving=str(ensemble.followers()[0].sid)))
     assert [call for call, _, _ in disks[leader].trace()] == ['sync'] * 4 + ['rename', 'sync']
+
+
+@pytest.mark.parametrize('is_killed', [False, True])
+@pytest.mark.parametrize('sid', [3, 2, 4], ids=['leader', 'follower', 'observer'])
+def test_a_member_whose_disk_hangs_serves_the_new_list_and_saves_it_later(ours, sid, is_killed):
+    ensemble = Reconfigurable([ours] * 4, observers=[4], cfg={'syncLimit': '7200'})
+    member = ensemble[sid]
+    disk = Disk(member)
+    ensemble.start(leader=3).wait_for_list()
+    client, config = Client(member).authenticate(), Path(member.config_path)
+    before = config.read_text()
+    ensemble[1].port = free_port()
+    with disk.hangs():
+        client.do(w.RECONFIG, w.reconfig(ensemble.line(1)))
+        client.create('/after')
+        assert config.read_text() == before
+        if is_killed:
+            member.kill()
+    if is_killed:
+        member.launch(keep_config=True)
+    ensemble.settle().wait_for_list()
+    wait_for(lambda: f'.dynamic.{list_version(member)}' in config.read_text(), 'the new list in zoo.cfg')
+    assert config.read_text() != before and Client(member).sync().exists('/after')
+
+
+def test_a_change_that_follows_an_unsaved_one_also_syncs_in_the_background(ours):
+    ensemble = Reconfigurable([ours] * 3, cfg={'syncLimit': '7200'})
+    member = ensemble[2]
+    disk = Disk(member)
+    ensemble.start(leader=3).wait_for_list()
+    admin = Client(ensemble[3]).authenticate()
+    disk.start_trace()
+    with disk.hangs():
+        for _ in range(2):
+            ensemble[1].port = free_port()
+            admin.do(w.RECONFIG, w.reconfig(ensemble.line(1)))
+        wait_for(lambda: f'{list_version(ensemble[3])} is proposed' in member.log(), 'the second proposal')
+    ensemble.wait_for_list()
+    wait_for(lambda: f'.dynamic.{list_version(member)}' in Path(member.config_path).read_text(), 'the second list in zoo.cfg')
+    assert {thread for call, thread, _ in disk.trace() if call == 'sync'} == {'background'}
