@@ -35,7 +35,6 @@ enum { LIST_FILE, STATIC_FILE, NEXT_FILE, DIRECTORY, SYNCS };
 struct zk_config_draft {
     apr_pool_t *pool;
     const zk_config_t *config;
-    int64_t version;
     zk_config_texts_t texts;
     apr_time_t changed; /* the ctime of zoo.cfg, whose permissions the files have */
     draft_sync_t syncs[SYNCS];
@@ -133,7 +132,7 @@ zk_config_draft_t *zk_config_draft_begin(const zk_config_t *config, const zk_ser
         return NULL;
     apr_pool_create_ex(&own, pool, zk_pool_abort, NULL);
     draft = apr_palloc(own, sizeof(*draft));
-    *draft = (zk_config_draft_t){.pool = own, .config = config, .version = servers->version};
+    *draft = (zk_config_draft_t){.pool = own, .config = config};
     draft->changed = change_time(draft);
     texts = &draft->texts;
     apr_pool_pre_cleanup_register(own, draft, clean_up);
@@ -151,9 +150,16 @@ zk_config_draft_t *zk_config_draft_begin(const zk_config_t *config, const zk_ser
     return draft;
 }
 
-bool zk_config_draft_is_for(const zk_config_draft_t *draft, const zk_server_list_t *servers)
+bool zk_config_draft_fits(const zk_config_draft_t *draft, const zk_server_list_t *before,
+                          const zk_server_list_t *servers)
 {
-    return draft != NULL && draft->version == servers->version;
+    zk_config_texts_t now;
+    zk_note_t note;
+
+    return draft != NULL && !draft->is_used && change_time(draft) == draft->changed &&
+           zk_config_compose(&now, draft->config, before, servers, draft->pool, &note) == APR_SUCCESS &&
+           zk_str_equal(now.settings, draft->texts.settings) && strcmp(now.list, draft->texts.list) == 0 &&
+           zk_file_find(now.list_path, draft->pool, NULL) == APR_SUCCESS;
 }
 
 bool zk_config_draft_is_syncing(zk_config_draft_t *draft, int32_t wait_ms)
@@ -172,13 +178,7 @@ bool zk_config_draft_is_syncing(zk_config_draft_t *draft, int32_t wait_ms)
 
 bool zk_config_draft_commit(zk_config_draft_t *draft, const zk_server_list_t *before, const zk_server_list_t *servers)
 {
-    zk_config_texts_t now;
-    zk_note_t note;
-
-    if (draft == NULL || draft->is_used || !wait_for_syncs(draft) || change_time(draft) != draft->changed ||
-        zk_config_compose(&now, draft->config, before, servers, draft->pool, &note) != APR_SUCCESS ||
-        !zk_str_equal(now.settings, draft->texts.settings) || strcmp(now.list, draft->texts.list) != 0 ||
-        zk_file_find(now.list_path, draft->pool, NULL) != APR_SUCCESS)
+    if (draft == NULL || draft->is_used || !wait_for_syncs(draft) || !zk_config_draft_fits(draft, before, servers))
         return false;
     draft->is_used = true;
     if (zk_file_replace(draft->syncs[STATIC_FILE].path, draft->config->file) != APR_SUCCESS)

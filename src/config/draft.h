@@ -13,8 +13,9 @@ zk_config_draft_t *zk_config_draft_begin(const zk_config_t *config, const zk_ser
                                          const zk_server_list_t *servers, const zk_server_list_t *proposed,
                                          apr_pool_t *pool);
 
-/* Was DRAFT, which may be NULL, made for the version of SERVERS? */
-bool zk_config_draft_is_for(const zk_config_draft_t *draft, const zk_server_list_t *servers);
+/* Was DRAFT, which may be NULL, made for these lists and the present zoo.cfg, and is it still unused? */
+bool zk_config_draft_fits(const zk_config_draft_t *draft, const zk_server_list_t *before,
+                          const zk_server_list_t *servers);
 
 /* Wait up to WAIT_MS for the syncs of DRAFT, which may be NULL.  Returns whether one is still in progress. */
 bool zk_config_draft_is_syncing(zk_config_draft_t *draft, int32_t wait_ms);

@@ -56,21 +56,31 @@ static void begin_late_draft(zk_server_t *server, const zk_server_list_t *server
     server->draft = zk_config_draft_begin(server->config, server->saved, servers, NULL, server->pool);
 }
 
+/* Would a crash before SERVERS is saved be harmless?  A voter would need a quorum of the saved list again, and
+ * `zkserver status` reads the client ports from the files. */
+static bool may_save_later(const zk_server_t *server, const zk_server_list_t *servers)
+{
+    const zk_member_t *before = zk_server_list_find(server->saved, server->config->server_id);
+    const zk_member_t *after = zk_server_list_find(servers, server->config->server_id);
+
+    return may_sync_later(server) && after != NULL && before->client_port == after->client_port &&
+           before->secure_port == after->secure_port && keeps_quorum(server->saved, servers) &&
+           ((before->is_observer && after->is_observer) || zk_quorum_is_same(server->saved, servers));
+}
+
 /* Returns true if the files for the committed list SERVERS are still syncing, and this server may continue meanwhile.
- * After a crash it then starts as if it had missed the commit.  The files stay at most one change behind. */
+ * The files stay at most one change behind. */
 static bool syncs_in_background(zk_server_t *server, const zk_server_list_t *servers)
 {
     bool is_new = servers->version != server->servers->version;
+    zk_patience_t patience;
 
-    if (!may_sync_later(server) || !keeps_quorum(server->saved, servers) ||
-        (is_new && server->saved->version != server->servers->version))
+    if (!may_save_later(server, servers) || (is_new && server->saved->version != server->servers->version))
         return false;
-    if (is_new && !zk_config_draft_is_for(server->draft, servers)) { /* an observer receives no proposal */
-        zk_patience_t patience = zk_file_set_patience(ZK_PATIENCE_MOMENT);
-
-        begin_late_draft(server, servers);
-        zk_file_set_patience(patience);
-    }
+    patience = zk_file_set_patience(ZK_PATIENCE_MOMENT);
+    if (servers->version != server->saved->version && !zk_config_draft_fits(server->draft, server->saved, servers))
+        begin_late_draft(server, servers); /* an observer receives no proposal, and zoo.cfg may have been edited */
+    zk_file_set_patience(patience);
     return zk_config_draft_is_syncing(server->draft, is_new ? DRAFT_WAIT_MS : 0);
 }
 
@@ -145,11 +155,14 @@ static void save(zk_server_t *server, const zk_server_list_t *servers, const zk_
 /* An attempt syncs files on the main thread, so none is made while zoo.cfg, which is written last, is still open. */
 void zk_server_save_servers(zk_server_t *server)
 {
-    if ((server->save_pause_ms == 0 && !server->awaits_draft) ||
-        (!server->stopping && zk_config_draft_is_syncing(server->draft, 0)))
+    if (server->save_pause_ms == 0 && !server->awaits_draft)
+        return;
+    if (server->awaits_draft && !server->stopping &&
+        (zk_config_draft_is_syncing(server->draft, 0) || syncs_in_background(server, server->servers)))
         return;
     server->awaits_draft = false;
-    if (server->servers->version != server->saved->version && plat_file_is_in_use(server->config->file))
+    if (server->save_pause_ms != 0 && server->servers->version != server->saved->version &&
+        plat_file_is_in_use(server->config->file))
         put_off_saving(server);
     else
         save(server, server->servers, zk_zab_next_servers(zk_replica_zab(server->replica)));

@@ -1,6 +1,7 @@
 """lists.py -- starts ensembles whose server list changes while they run, changes it, and waits until it is in force."""
 
 import os
+from pathlib import Path
 
 from ensemble.steps import PATIENT
 from harness import wire as w
@@ -115,3 +116,8 @@ def list_version(member):
     """The version of the list in hexadecimal digits, as soon as MEMBER serves."""
     lines = wait_for(lambda: read_list(member), '%s to serve' % member)
     return next(line[len('version='):] for line in lines if line.startswith('version='))
+
+
+def wait_until_saved(member):
+    """Waits until the zoo.cfg of MEMBER refers to the list in force."""
+    wait_for(lambda: f'.dynamic.{list_version(member)}' in Path(member.config_path).read_text(), 'the new list in zoo.cfg')

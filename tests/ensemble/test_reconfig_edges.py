@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from ensemble import steps
-from ensemble.lists import Reconfigurable, read_list, reconfigure, without_version
+from ensemble.lists import Reconfigurable, read_list, reconfigure, wait_until_saved, without_version
 from harness import options, wire as w
 from harness.client import Client
 from harness.network import free_ports
@@ -99,6 +99,7 @@ def test_a_server_that_slept_through_changes_returns_with_its_old_files(ours, wi
 def test_a_wildcard_address_in_a_new_list_does_not_replace_the_host_in_the_files(without_3):
     leader, line = without_3.leader(), without_3.line(3)
     assert reconfigure(leader, w.reconfig(line.replace('127.0.0.1', '0.0.0.0', 1))) == w.OK
+    wait_until_saved(leader)
     dynamic = re.search('^dynamicConfigFile=(.*)', Path(leader.config_path).read_text(), re.M)[1]
     assert line in Path(dynamic).read_text()
 

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from ensemble.lists import Reconfigurable, list_version
+from ensemble.lists import Reconfigurable, list_version, wait_until_saved
 from harness import wire as w
 from harness.client import Client
 from harness.disk import Disk
@@ -69,22 +69,49 @@ def test_a_member_whose_disk_hangs_serves_the_new_list_and_saves_it_later(ours, 
     if is_killed:
         member.launch(keep_config=True)
     ensemble.settle().wait_for_list()
-    wait_for(lambda: f'.dynamic.{list_version(member)}' in config.read_text(), 'the new list in zoo.cfg')
+    wait_until_saved(member)
     assert config.read_text() != before and Client(member).sync().exists('/after')
 
 
-def test_a_change_that_follows_an_unsaved_one_also_syncs_in_the_background(ours):
+@pytest.mark.parametrize('second', ['reconfig', 'edit'])
+def test_a_change_that_follows_an_unsaved_one_also_syncs_in_the_background(ours, second):
     ensemble = Reconfigurable([ours] * 3, cfg={'syncLimit': '7200'})
     member = ensemble[2]
-    disk = Disk(member)
+    disk, config = Disk(member), Path(member.config_path)
     ensemble.start(leader=3).wait_for_list()
-    admin = Client(ensemble[3]).authenticate()
+    admin, client = Client(ensemble[3]).authenticate(), Client(member)
+
+    def change():
+        ensemble[1].port = free_port()
+        admin.do(w.RECONFIG, w.reconfig(ensemble.line(1)))
+
     disk.start_trace()
     with disk.hangs():
-        for _ in range(2):
-            ensemble[1].port = free_port()
-            admin.do(w.RECONFIG, w.reconfig(ensemble.line(1)))
-        wait_for(lambda: f'{list_version(ensemble[3])} is proposed' in member.log(), 'the second proposal')
+        change()
+        client.sync()
+        if second == 'edit':
+            config.write_text(config.read_text() + '# edited\n')
+        else:
+            change()
+            wait_for(lambda: f'{list_version(ensemble[3])} is proposed' in member.log(), 'the second proposal')
     ensemble.wait_for_list()
-    wait_for(lambda: f'.dynamic.{list_version(member)}' in Path(member.config_path).read_text(), 'the second list in zoo.cfg')
+    wait_until_saved(member)
     assert {thread for call, thread, _ in disk.trace() if call == 'sync'} == {'background'}
+    assert ('# edited' in config.read_text()) == (second == 'edit')
+
+
+@pytest.mark.parametrize('changed', ['voters', 'client port'])
+def test_a_slow_voter_saves_new_voters_and_its_client_port_before_it_responds(ours, changed):
+    ensemble = Reconfigurable([ours] * 4, cfg={'syncLimit': '7200'})
+    disks = {member: Disk(member) for member in ensemble}
+    ensemble.start().wait_for_list()
+    member, other, _ = ensemble.followers()
+    admin, config = Client(member).authenticate(), Path(member.config_path)
+    before = config.read_text()
+    disks[member].slow_down()
+    if changed == 'voters':
+        admin.do(w.RECONFIG, w.reconfig(leaving=str(other.sid)))
+    else:
+        member.port = free_port()
+        admin.do(w.RECONFIG, w.reconfig(ensemble.line(member.sid)))
+    assert config.read_text() != before

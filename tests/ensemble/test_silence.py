@@ -110,8 +110,8 @@ def test_saving_a_server_list_on_a_slow_disk_causes_no_election(ours):
     leader = ensemble.start().leader()
     epoch, follower = steps.epoch_of(ensemble), ensemble.followers()[0]
     disks[leader].slow_down()
-    follower.port = free_port()
-    ensemble.change(joining=(follower.sid,), at=leader)
+    leader.port = free_port()  # so that it waits for its files
+    ensemble.change(joining=(leader.sid,), at=follower)
     assert steps.epoch_of(ensemble) == epoch
 
 
