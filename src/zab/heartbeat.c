@@ -515,6 +515,9 @@ bool zk_heartbeat_receive(zk_zab_t *zab, int64_t sid, zk_str_t bytes, zk_zab_out
         return false;
     if (!zab->is_serving)
         return true;
+    if (notification.state == ZK_SERVER_LEADING && notification.vote.peer_epoch < zab->current_epoch &&
+        !zab->options.is_observer)
+        zk_election_tell(zab->election, sid, 0, outputs); /* it has been replaced; see zk_leader_hear */
     if (zab->state != ZK_SERVER_LEADING)
         zk_witness_receive(zab, sid, notification.heartbeat, outputs);
     if (zab->state != ZK_SERVER_LEADING && sid == zab->learner.master)

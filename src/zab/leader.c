@@ -460,6 +460,26 @@ void zk_leader_event(zk_zab_t *zab, const zk_zab_event_t *event, zk_zab_outputs_
     }
 }
 
+/* The follower has closed its link, but after a partition TCP can take seconds to deliver that. */
+void zk_leader_hear(zk_zab_t *zab, int64_t sid, zk_str_t bytes, zk_zab_outputs_t *outputs)
+{
+    zk_notification_t notification;
+
+    if (!zk_notification_decode(&notification, bytes) || notification.state == ZK_SERVER_LOOKING ||
+        notification.vote.leader == zab->options.self || notification.vote.peer_epoch <= zab->lead.epoch ||
+        ZK_MUTATION(replaced_leader_waits_for_links))
+        return;
+    for (size_t i = 0; i < zab->lead.count; i++) {
+        zk_peer_t *peer = zab->lead.peers[i];
+
+        if (peer->is_gone || peer->sid != sid || peer->stage != ZK_PEER_SERVED)
+            continue;
+        zk_warn("Closing the connection to server %" PRId64 ": it is in a later epoch, with leader %" PRId64, sid,
+                notification.vote.leader);
+        zk_leader_drop(zab, peer, outputs);
+    }
+}
+
 /* ---- timers ---- */
 
 /* Does the leader wait for this learner?  During a snapshot it does, because each part must be read

@@ -501,6 +501,8 @@ void zk_leader_tend(zk_zab_t *zab, zk_zab_outputs_t *outputs);
 void zk_leader_progress(zk_zab_t *zab, zk_zab_outputs_t *outputs);
 void zk_leader_count_newleader(zk_zab_t *zab, int64_t sid, zk_zab_outputs_t *outputs);
 void zk_leader_drop(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs);
+/* Drop follower SID if its notification BYTES shows that it has joined a later leader. */
+void zk_leader_hear(zk_zab_t *zab, int64_t sid, zk_str_t bytes, zk_zab_outputs_t *outputs);
 void zk_leader_sweep(zk_zab_t *zab);
 zk_peer_t *zk_leader_find(const zk_zab_t *zab, uint64_t link);
 bool zk_leader_has_quorum(const zk_zab_t *zab, const bool *agrees);

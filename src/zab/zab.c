@@ -228,6 +228,8 @@ static void receive_notification(zk_zab_t *zab, const zk_zab_event_t *event,
     if (zk_election_receive(zab->election, event->sid, event->bytes, zab->now_ms, outputs) &&
         zab->state == ZK_SERVER_LEADING)
         zab->lead.voter_left = true;
+    if (zab->state == ZK_SERVER_LEADING && zab->is_serving)
+        zk_leader_hear(zab, event->sid, event->bytes, outputs);
     zk_silence_receive(zab, event->sid, event->bytes, outputs);
 }
 

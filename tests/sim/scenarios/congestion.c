@@ -71,6 +71,35 @@ static void observer_link_congested(sim_t *sim, int variant)
     expect_service(sim, OBSERVER, variant % 2);
 }
 
+static int count_serving_voters(const sim_t *sim)
+{
+    int count = 0;
+
+    for (int i = 0; i < OBSERVER; i++)
+        count += zk_zab_is_serving(zk_replica_zab(sim->servers[i].replica));
+    return count;
+}
+
+/* The followers close their links, but the leader would notice that only after its clients' leases. */
+static void replaced_behind_congestion(sim_t *sim, int variant)
+{
+    sim_server_t *leader;
+
+    spread_clients(sim);
+    leader = story_leader(sim, SERVERS);
+    sim_server_pause(sim, leader, (1000 + 100 * variant) * SIM_MS);
+    for (int i = 0; i < SERVERS; i++)
+        sim->congestion_us[i][1] = DELAY_MS * SIM_MS;
+    while (!sim->failed && count_serving_voters(sim) > 1)
+        if (!sim_next(sim, sim->now_us + SIM_SECOND) || sim->now_us > leader->paused_until_us)
+            sim_fail(sim, "the followers do not leave server %" PRId64, leader->sid);
+    memset(sim->congestion_us, 0, sizeof(sim->congestion_us));
+    story_pass(sim, 1500);
+    if (sim_server_leads(sim, leader) || !sim_server_serves(sim, leader))
+        sim_fail(sim, "server %" PRId64 " does not follow its successor", leader->sid);
+    end_congestion(sim);
+}
+
 static void client_dies_behind_congestion(sim_t *sim, int variant)
 {
     const sim_session_t *session;
@@ -193,6 +222,8 @@ const story_t sim_stories_congestion[] = {
      with_observer, leader_stalls_beside_congestion, 2},
     {"lag-lease", "followers renew their leases while old heartbeats still arrive", "late_heartbeat_hides_stall",
      with_observer, leader_stalls_beside_congestion, 1},
+    {"late-close", "a replaced leader follows before its old links have closed", "replaced_leader_waits_for_links",
+     with_observer, replaced_behind_congestion, 3},
     {"congested", "all servers keep their leases while the quorum links are congested",
      "heartbeats_wait_behind_proposals", with_observer_master, all_links_congested, 2},
     {"late-reports", "no session expires while its report waits on a congested link", "expiry_ignores_late_reports",
