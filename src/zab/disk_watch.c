@@ -142,9 +142,13 @@ int64_t zk_disk_watch_write_ms(const zk_zab_t *zab)
     return age_ms > OUTLIER_MS && !ZK_MUTATION(slow_write_never_expires) ? watch->repeated_write_ms : watch->write_ms;
 }
 
+/* A leader counts only repeated slow writes.  The next quorum does not need its disk, and a single hang often precedes
+ * the failure of the whole machine. */
 int64_t zk_disk_watch_epoch_ms(const zk_zab_t *zab)
 {
-    return EPOCH_SYNCS * zk_disk_watch_write_ms(zab);
+    bool is_leader = zab->state == ZK_SERVER_LEADING && !ZK_MUTATION(leaders_outlier_delays_failover);
+
+    return EPOCH_SYNCS * (is_leader ? zab->disk_watch.repeated_write_ms : zk_disk_watch_write_ms(zab));
 }
 
 static bool blocks_commits(const zk_zab_t *zab)

@@ -409,6 +409,20 @@ static void stall_of_slow_leader(sim_t *sim, int variant)
     stall_beside_slow_disks(sim, variant, true);
 }
 
+/* The write has finished in variant 0, and still hangs in variant 1. */
+static void failure_after_leaders_slow_write(sim_t *sim, int variant)
+{
+    sim_server_t *leader = begin(sim, variant);
+
+    sim_disk_hang(&leader->disk, sim->now_us + (variant == 0 ? 1500 : 4000) * SIM_MS, 0);
+    story_commits(sim, 2);
+    story_hush(sim, true);
+    story_pass(sim, 3000);
+    sim_server_pause(sim, leader, 2 * SIM_SECOND);
+    story_hush(sim, false);
+    expect_write_after(sim, epoch_of(leader), 1000);
+}
+
 static void stall_during_first_slow_write(sim_t *sim, int variant)
 {
     sim_server_t *leader = begin(sim, variant);
@@ -556,6 +570,8 @@ const story_t sim_stories_silence[] = {
      with_disk_timeout, stall_during_first_slow_write, 3},
     {"slow-rejoin", "a short stall does not replace a leader that would rejoin slowly", "failover_ignores_leaders_disk",
      with_disk_timeout, stall_of_slow_leader, 3},
+    {"slow-leader", "... but one slow write of the leader delays no failover", "leaders_outlier_delays_failover",
+     with_disk_timeout, failure_after_leaders_slow_write, 2},
     {"slow-once", "one slow write does not delay a much later failover", "slow_write_never_expires", with_disk_timeout,
      failure_long_after_slow_write, 2},
     {"all-pause", "a pause of all servers causes no election", "own_pause_counts", three, all_pause, 2},
