@@ -18,7 +18,7 @@
  * Records replayed at a start count as logged: servers that restart often would otherwise replay
  * more each time.
  *
- * Cleanup scripts may keep only the newest snapshot and the newest log.  So each roll of the log is followed by a
+ * Cleanup scripts may keep only the newest snapshot and the newest log.  So each roll made here is followed by a
  * snapshot that begins when the last txn of the old log is applied.  An extra snapshot does not wait, because a backup
  * must work while commits are stalled; it rolls the log only if every logged txn is applied.
  *
@@ -288,7 +288,7 @@ static void begin_wanted(zk_replica_t *replica)
         zk_snapshots_reset(replica);
     if (rolls && (!is_extra || is_applied(replica, logged)))
         roll_after(replica, logged);
-    begin(replica, is_extra);
+    begin(replica, is_extra || !is_applied(replica, snapshots->awaited_zxid)); /* the awaited one is regular */
 }
 
 void zk_snapshots_logged(zk_replica_t *replica, int64_t zxid, size_t bytes)
@@ -309,7 +309,8 @@ void zk_snapshots_logged(zk_replica_t *replica, int64_t zxid, size_t bytes)
     zk_snapshots_reset(replica);
     if (snapshots->awaits_done)
         zk_warn("Too busy to snap, skipping");
-    roll_after(replica, zxid);
+    else
+        roll_after(replica, zxid);
 }
 
 void zk_snapshots_run(zk_replica_t *replica)

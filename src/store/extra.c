@@ -4,7 +4,7 @@
  * the file paddock.extra.<zxid>, which other releases and Java ignore.  It also says how much was logged since the last
  * regular snapshot, so that the next one comes in time although a start loads the extra one.
  *
- * Each snapshot ends a log, which has 64 MB however few its records are.  So the logs that stay for this reason lose
+ * Most snapshots end a log, which has 64 MB however few its records are.  So the logs that stay for this reason lose
  * their padding. */
 #include "store/extra.h"
 

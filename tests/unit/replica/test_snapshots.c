@@ -442,10 +442,11 @@ static void no_second_snapshot_is_started_before_the_first_is_complete(void)
     finish_the_snapshot();
     for (i = 0; i < 100; i++)
         client_create(client, "/s-", "data", ZK_CREATE_PERSISTENT_SEQUENTIAL);
-    CU_ASSERT_TRUE(fixture_rolls() > 2); /* new log files are started nevertheless */
+    CU_ASSERT_EQUAL(fixture_rolls(), 1); /* so the newest snapshot and the newest log are enough */
     CU_ASSERT_FALSE(fixture_snapshot_running());
     CU_ASSERT_EQUAL(fixture_snapshots_finished(), 1);
     fixture_snapshot_done(false);
+    CU_ASSERT_FALSE(fixture_snapshot_running());
     write_until_a_snapshot_begins();
     CU_ASSERT_EQUAL(zk_replica_stats(fixture_replica())->snapshots, 1);
 }
