@@ -2,7 +2,6 @@
 
 import argparse
 import collections
-import contextlib
 import itertools
 import shutil
 import sys
@@ -32,10 +31,13 @@ def compare(plan, rounds, build):
         return 'ok', []
     with cleanup.scope():
         operator = Operator(';'.join(plan.split(';')[:last + 1]), build, is_java=True, timeout=40)
-        with contextlib.suppress(AssertionError):  # it has no service, or different trees
+        reason = ''
+        try:
             operator.play()
+        except AssertionError as error:  # it has no service, or different trees
+            reason = f', and then failed: {str(error)[:200]!r}'
     lines = list(differences(rounds, operator.rounds))
-    return 'DIFFERENT' if lines else 'compared', [*lines, f'ZooKeeper completed {len(operator.rounds)} rounds']
+    return 'DIFFERENT' if lines else 'compared', [*lines, f'ZooKeeper completed {len(operator.rounds)} rounds{reason}']
 
 
 def examine(name, plan, arguments):
