@@ -128,6 +128,16 @@ static zk_client_t *client_of(int sid)
     return client_at(zk_server_port(members[sid].server));
 }
 
+/* Start all servers, and wait until each accepts a session.  Two of them can serve before the third has joined, and
+ * the leader rejects a server list whose quorum needs a member that has not joined. */
+static void start_all(void)
+{
+    for (int sid = 1; sid <= SERVERS; sid++)
+        start(sid);
+    for (int sid = 1; sid <= SERVERS; sid++)
+        zk_client_destroy(client_of(sid));
+}
+
 static int32_t create(zk_client_t *client, const char *path, const char *data)
 {
     zk_arena_t *arena = zk_arena_create();
@@ -218,9 +228,7 @@ static void a_reconfiguration_is_written_to_the_files_of_each_server(void)
     zk_stat_t stat = {0};
 
     more_lines = "reconfigEnabled=true\nskipACL=yes\n";
-    start(1);
-    start(2);
-    start(3);
+    start_all();
     client = client_of(1);
     CU_ASSERT_EQUAL(
         zk_client_reconfig(client, ZK_STR_NULL, zk_str("3"), ZK_STR_NULL, -1, &text, &stat, arena),
@@ -258,9 +266,7 @@ static void a_server_accepts_clients_at_the_port_that_the_list_gives_it(void)
     zk_client_t *moved;
 
     more_lines = "reconfigEnabled=true\nskipACL=yes\n";
-    start(1);
-    start(2);
-    start(3);
+    start_all();
     client = client_of(1);
     move_first_to(client, port);
     moved = client_at(port);
@@ -526,10 +532,7 @@ static void metrics_count_elections_and_proposals_on_the_leader_only(void)
     int leaders = 0;
     int sid;
 
-    for (sid = 1; sid <= SERVERS; sid++)
-        start(sid);
-    for (sid = 1; sid <= SERVERS; sid++)
-        zk_client_destroy(client_of(sid)); /* sessions: something is proposed */
+    start_all(); /* its sessions are proposals */
     for (sid = 1; sid <= SERVERS; sid++) {
         const char *mntr = ask(sid, "mntr");
         const char *srvr = ask(sid, "srvr");
