@@ -27,7 +27,7 @@ class Exposure:
     led: bool = False  # at the beginning of a fault
     restarts: int = 0
     unresponsive: float = 0  # the longest time for which it was stalled, or unreachable for clients
-    isolated: float = 0  # the longest time for which it ran and could not reach a quorum
+    isolated: float = 0  # the longest time for which it could not reach a quorum, if it ran at the end of that time
     link_delay: float = 0
     sync_delay: float = 0
     quorum_sync_delay: float = 0  # of the fastest quorum
