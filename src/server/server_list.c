@@ -56,40 +56,44 @@ static void begin_late_draft(zk_server_t *server, const zk_server_list_t *server
     server->draft = zk_config_draft_begin(server->config, server->saved, servers, NULL, server->pool);
 }
 
-/* Would a crash before SERVERS is saved be harmless?  A voter would need a quorum of the saved list again, and
- * `zkserver status` reads the client ports from the files. */
+/* Would a crash before SERVERS and any proposed list are saved be harmless?  A voter would need a quorum of the
+ * previous list again, until it reaches a server that has saved the new one.  So the quorum that has committed a change
+ * of the voters must save it.  `zkserver status` reads the client ports from the files. */
 static bool may_save_later(const zk_server_t *server, const zk_server_list_t *servers)
 {
-    const zk_member_t *before = zk_server_list_find(server->saved, server->config->server_id);
+    const zk_member_t *before = zk_server_list_find(server->servers, server->config->server_id);
     const zk_member_t *after = zk_server_list_find(servers, server->config->server_id);
 
-    return may_sync_later(server) && after != NULL && before->client_port == after->client_port &&
-           before->secure_port == after->secure_port && keeps_quorum(server->saved, servers) &&
-           ((before->is_observer && after->is_observer) || zk_quorum_is_same(server->saved, servers));
+    if (!may_sync_later(server))
+        return false;
+    if (servers->version == server->servers->version ||
+        zk_zab_others_save_list(zk_replica_zab(server->replica), server->saved))
+        return true;
+    return before != NULL && after != NULL && before->client_port == after->client_port &&
+           before->secure_port == after->secure_port && keeps_quorum(server->servers, servers) &&
+           ((before->is_observer && after->is_observer) || zk_quorum_is_same(server->servers, servers));
 }
 
-/* Returns true if the files for the committed list SERVERS are still syncing, and this server may continue meanwhile.
- * The files stay at most one change behind. */
-static bool syncs_in_background(zk_server_t *server, const zk_server_list_t *servers)
+/* Returns true if the files for the committed list SERVERS, or for an earlier one, are still syncing after WAIT_MS. */
+static bool syncs_in_background(zk_server_t *server, const zk_server_list_t *servers, int32_t wait_ms)
 {
-    bool is_new = servers->version != server->servers->version;
     zk_patience_t patience;
 
-    if (!may_save_later(server, servers) || (is_new && server->saved->version != server->servers->version))
-        return false;
+    if (zk_config_draft_is_syncing(server->draft, wait_ms))
+        return true;
     patience = zk_file_set_patience(ZK_PATIENCE_MOMENT);
     if (servers->version != server->saved->version && !zk_config_draft_fits(server->draft, server->saved, servers))
         begin_late_draft(server, servers); /* an observer receives no proposal, and zoo.cfg may have been edited */
     zk_file_set_patience(patience);
-    return zk_config_draft_is_syncing(server->draft, is_new ? DRAFT_WAIT_MS : 0);
+    return zk_config_draft_is_syncing(server->draft, wait_ms);
 }
 
-static apr_status_t save_committed(zk_server_t *server, const zk_server_list_t *servers, apr_pool_t *scratch,
-                                   zk_note_t *note)
+static apr_status_t save_committed(zk_server_t *server, const zk_server_list_t *servers, bool may_defer,
+                                   apr_pool_t *scratch, zk_note_t *note)
 {
     bool is_saved = zk_config_draft_commit(server->draft, server->saved, servers);
 
-    if (is_saved && may_sync_later(server) && keeps_quorum(server->saved, servers))
+    if (is_saved && (may_defer || (may_sync_later(server) && keeps_quorum(server->saved, servers))))
         return APR_SUCCESS;
     if (!is_saved) { /* even a late draft syncs its files in parallel */
         begin_late_draft(server, servers);
@@ -104,7 +108,11 @@ static apr_status_t save_proposed(zk_server_t *server, const zk_server_list_t *n
 {
     if (next == NULL)
         return zk_config_save_next(server->config, NULL, scratch, note);
-    zk_config_draft_end(&server->draft); /* the files must never be two changes behind the log */
+    if (may_sync_later(server) && zk_config_draft_is_syncing(server->draft, 0)) {
+        server->awaits_draft = true;
+        return APR_SUCCESS;
+    }
+    zk_config_draft_end(&server->draft);
     if (may_sync_later(server)) {
         int64_t self = server->config->server_id;
         zk_server_list_t *servers = zk_server_list_with_hosts(next, server->saved, &self);
@@ -118,7 +126,7 @@ static apr_status_t save_proposed(zk_server_t *server, const zk_server_list_t *n
 
 /* Write both lists to the files of the configuration.  A failure is logged: the log of transactions
  * has a proposed list too, and other servers tell this one which list is in force. */
-static void save(zk_server_t *server, const zk_server_list_t *servers, const zk_server_list_t *next)
+static void save(zk_server_t *server, const zk_server_list_t *servers, const zk_server_list_t *next, bool may_defer)
 {
     zk_patience_t patience = zk_file_set_patience(ZK_PATIENCE_MOMENT);
     zk_note_t note = {""};
@@ -127,7 +135,7 @@ static void save(zk_server_t *server, const zk_server_list_t *servers, const zk_
 
     apr_pool_create_ex(&scratch, server->pool, zk_pool_abort, NULL);
     if (servers->version != server->saved->version)
-        rv = save_committed(server, servers, scratch, &note);
+        rv = save_committed(server, servers, may_defer, scratch, &note);
     else
         zk_config_draft_end(&server->draft);
     if (rv == APR_SUCCESS) {
@@ -155,17 +163,18 @@ static void save(zk_server_t *server, const zk_server_list_t *servers, const zk_
 /* An attempt syncs files on the main thread, so none is made while zoo.cfg, which is written last, is still open. */
 void zk_server_save_servers(zk_server_t *server)
 {
+    bool may_defer = server->awaits_draft && !server->stopping;
+
     if (server->save_pause_ms == 0 && !server->awaits_draft)
         return;
-    if (server->awaits_draft && !server->stopping &&
-        (zk_config_draft_is_syncing(server->draft, 0) || syncs_in_background(server, server->servers)))
+    if (may_defer && syncs_in_background(server, server->servers, 0))
         return;
     server->awaits_draft = false;
     if (server->save_pause_ms != 0 && server->servers->version != server->saved->version &&
         plat_file_is_in_use(server->config->file))
         put_off_saving(server);
     else
-        save(server, server->servers, zk_zab_next_servers(zk_replica_zab(server->replica)));
+        save(server, server->servers, zk_zab_next_servers(zk_replica_zab(server->replica)), may_defer);
 }
 
 /* ---- the ports for clients ---- */
@@ -304,12 +313,13 @@ void zk_server_use_servers(zk_server_t *server)
         zk_server_list_with_hosts(zk_zab_servers(zab), server->servers, &self);
     zk_server_list_t *next =
         proposed != NULL ? zk_server_list_with_hosts(proposed, server->servers, &self) : NULL;
+    bool may_defer = may_save_later(server, servers);
 
     zk_peers_flush(server->peers); /* the heartbeats that announce this pause */
     zk_peers_use_servers(server->peers, servers, next);
-    server->awaits_draft = proposed == NULL && syncs_in_background(server, servers);
+    server->awaits_draft = may_defer && syncs_in_background(server, servers, DRAFT_WAIT_MS);
     if (!server->awaits_draft)
-        save(server, servers, proposed);
+        save(server, servers, proposed, may_defer);
     move_client_ports(server, servers);
     zk_source_set_quorum_size(server->source, servers->voters_count);
     zk_server_list_release(next);

@@ -4,6 +4,7 @@
  *   a proposal whose txn changes the list, ours or our leader's proposed             [proposed]
  *   NEWLEADER with a newer list                                 proposed             [new_leader]
  *   the commit of that txn, UPTODATE, the start of our service  in force             [activate]
+ *   loading the txn of the following change from the log        in force             [proposed]
  *   a vote, while LOOKING, of a server with a newer list        in force             [receive]
  *   the same, and that list is only proposed there              known                [receive_next]
  *   a snapshot in which /zookeeper/config has a newer list      in force             [load_servers]
@@ -232,6 +233,14 @@ static void settle_known(zk_zab_t *zab, int64_t zxid, const zk_server_list_t *li
         drop_next(zab, outputs);
 }
 
+/* The files can be several changes behind the log.  A leader proposes a change only after the previous one is
+ * committed, so only the last one in the log is in doubt.  A list without a version is an operator's, and stays. */
+static void activate_previous(zk_zab_t *zab)
+{
+    if (zab->voters.next_counts && zab->voters.servers->version != 0 && !ZK_MUTATION(logged_list_skipped))
+        activate(zab, zab->voters.next, NULL);
+}
+
 bool zk_reconfig_proposed(zk_zab_t *zab, int64_t zxid, zk_str_t payload, zk_zab_outputs_t *outputs)
 {
     zk_server_list_t *list = NULL;
@@ -241,8 +250,11 @@ bool zk_reconfig_proposed(zk_zab_t *zab, int64_t zxid, zk_str_t payload, zk_zab_
         return true;
     list = zab->options.servers_in(payload);
     settle_known(zab, zxid, list, outputs);
-    if (list != NULL && is_newer(list, zab->voters.servers) && is_newer(list, zab->voters.next))
+    if (list != NULL && is_newer(list, zab->voters.servers) && is_newer(list, zab->voters.next)) {
+        if (outputs == NULL)
+            activate_previous(zab);
         is_taken = set_next(zab, list, outputs);
+    }
     zk_server_list_release(list);
     return is_taken;
 }
@@ -561,6 +573,14 @@ const zk_server_list_t *zk_zab_servers(const zk_zab_t *zab)
 const zk_server_list_t *zk_zab_next_servers(const zk_zab_t *zab)
 {
     return zab->voters.next;
+}
+
+bool zk_zab_others_save_list(const zk_zab_t *zab, const zk_server_list_t *saved)
+{
+    int64_t version = zab->voters.servers->version;
+
+    /* A start keeps a list without a version, whatever the log has.  A version with counter 0 is not that of a txn. */
+    return saved->version != 0 && zk_zxid_counter(version) != 0 && zk_zab_last_durable(zab) < version;
 }
 
 /* Can PEER ack proposals?  One that the list in force makes an observer is about to stop doing so. */

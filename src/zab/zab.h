@@ -342,6 +342,9 @@ bool zk_zab_is_observer_master(const zk_zab_t *zab);
  * step. */
 const zk_server_list_t *zk_zab_servers(const zk_zab_t *zab);
 const zk_server_list_t *zk_zab_next_servers(const zk_zab_t *zab);
+/* While serving: was the list in force committed without this server's disk?  A quorum of the others then saves it, and
+ * this server may restart with the older list SAVED, like a member that has missed the change. */
+bool zk_zab_others_save_list(const zk_zab_t *zab, const zk_server_list_t *saved);
 /* Leader in BROADCAST: do the servers that follow it include a quorum of LIST? */
 bool zk_zab_has_synced(const zk_zab_t *zab, const zk_server_list_t *list);
 bool zk_zab_may_vote(const zk_zab_t *zab); /* as given to start, true once synchronised */

@@ -101,11 +101,12 @@ def test_a_change_that_follows_an_unsaved_one_also_syncs_in_the_background(ours,
 
 
 @pytest.mark.parametrize('changed', ['voters', 'client port'])
-def test_a_slow_voter_saves_new_voters_and_its_client_port_before_it_responds(ours, changed):
+def test_a_voter_of_the_committing_quorum_saves_new_voters_and_its_client_port_before_it_responds(ours, changed):
     ensemble = Reconfigurable([ours] * 4, cfg={'syncLimit': '7200'})
     disks = {member: Disk(member) for member in ensemble}
     ensemble.start().wait_for_list()
     member, other, _ = ensemble.followers()
+    other.kill()
     admin, config = Client(member).authenticate(), Path(member.config_path)
     before = config.read_text()
     disks[member].slow_down()
@@ -115,3 +116,52 @@ def test_a_slow_voter_saves_new_voters_and_its_client_port_before_it_responds(ou
         member.port = free_port()
         admin.do(w.RECONFIG, w.reconfig(ensemble.line(member.sid)))
     assert config.read_text() != before
+
+
+@pytest.mark.parametrize('is_killed', [False, True])
+@pytest.mark.parametrize('role', ['leader', 'follower'])
+def test_changes_that_the_others_commit_do_not_block_a_voter_whose_disk_hangs(ours, role, is_killed):
+    ensemble = Reconfigurable([ours] * 5, cfg={'syncLimit': '7200'})
+    disks = {member: Disk(member) for member in ensemble}
+    ensemble.start().wait_for_list()
+    follower, spare, *removed = ensemble.followers()
+    member, partner = (ensemble.leader(), follower) if role == 'leader' else (follower, ensemble.leader())
+    wait_until_saved(member)
+    client = Client(member).authenticate()
+    with disks[member].hangs():
+        for leaving in removed:
+            client.do(w.RECONFIG, w.reconfig(leaving=str(leaving.sid)))
+            ensemble.named.remove(leaving.sid)
+            ensemble.discard(leaving.sid)
+        member.port = free_port()
+        client.do(w.RECONFIG, w.reconfig(ensemble.line(member.sid)))
+        client.create('/after')
+        if is_killed:  # the restarted member is needed for a quorum, and most voters in its files are gone
+            wait_until_saved(partner)
+            member.kill()
+            spare.kill()
+    if is_killed:
+        member.launch(keep_config=True)
+    ensemble.settle().wait_for_list()
+    wait_until_saved(member)
+    assert Client(member).sync().exists('/after')
+
+
+def test_a_member_whose_files_are_two_changes_behind_recovers_the_lists_from_its_log(ours):
+    ensemble = Reconfigurable([ours] * 5)
+    member = ensemble[3]
+    ensemble.start().wait_for_list()
+    wait_until_saved(member)
+    config, versions = Path(member.config_path), []
+    before = config.read_text()
+    for leaving in (1, 2):
+        ensemble.change(leaving=[leaving])
+        versions.append(list_version(member))
+    member.stop()
+    for other in ensemble.up():
+        other.kill()
+    config.write_text(before)
+    member.launch(keep_config=True)
+    proposed = Path(f'{config}.dynamic.next')
+    wait_for(lambda: f'version={versions[1]}' in proposed.read_text(), 'the proposed list', ignore=FileNotFoundError)
+    assert f'.dynamic.{versions[0]}' in config.read_text()

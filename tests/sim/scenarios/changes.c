@@ -406,6 +406,38 @@ static void demoted_with_more(sim_t *sim, int variant)
     story_commits(sim, 10);
 }
 
+/* The others commit two changes of the voters without the leader's disk.  Its log catches up, and the power fails
+ * before its configuration does. */
+static void files_behind_the_log(sim_t *sim, int variant)
+{
+    const zk_zab_t *zab;
+    int64_t first;
+    sides_t sides;
+
+    take_sides(sim, &sides);
+    story_commits(sim, 1 + variant);
+    sides.leader->lists_hang_until_us = INT64_MAX;
+    sim_disk_hang(&sides.leader->disk, sim->now_us + (200 * SIM_MS), 0);
+    story_change(sim, sides.after, "");
+    first = sim->proposed_version;
+    story_change(sim, "12345", "");
+    while (!sim->failed && !sim_disk_holds(&sides.leader->disk, sim->proposed_version))
+        sim_next(sim, sim->now_us + SIM_MS);
+    if (sides.leader->servers->version >= first)
+        sim_fail(sim, "the leader has waited for its files");
+    story_all_off(sim);
+    story_on(sim, sides.leader);
+    story_pass(sim, 500);
+    zab = zk_replica_zab(sides.leader->replica);
+    if (zk_zab_servers(zab)->version < first)
+        sim_fail(sim, "the former leader could be elected without a quorum of the last list but one");
+    story_on(sim, sides.new[0]);
+    story_on(sim, sides.new[1]);
+    story_leader(sim, 3);
+    story_commits(sim, 10);
+    story_all_on(sim);
+}
+
 const story_t sim_stories_changes[] = {
     {"joint", "a leader cannot change the list without a quorum of the old one",
      "new_list_is_enough", five, with_the_new_list, 8},
@@ -433,6 +465,8 @@ const story_t sim_stories_changes[] = {
      "observers_wait_for_their_vote", five, observers_get_a_vote, 12},
     {"demoted", "an observer does not wait for commits of an epoch that has ended", "master_awaits_old_epoch",
      masters_without_holding, demoted_with_more, 12},
+    {"files behind", "a server whose files are two changes behind finds both lists in its log", "logged_list_skipped",
+     five, files_behind_the_log, 8},
     /* No code is for these cases alone; the checkers and the calm phase notice what goes wrong. */
     {"steps", "a leader that a change removes may end at each step of the change", NULL, three,
      at_each_step, 40},
