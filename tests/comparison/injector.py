@@ -229,8 +229,9 @@ class Injector:
         quorum_sync = of_quorum(self.sync_delays)
         quorum_ack = of_quorum({member: 2 * self.sync_delays[member] + links[member] for member in self.members})  # it can just miss a sync
         for member, exposure in self.exposures.items():
-            if member in self.paused and self._is_isolated(member):  # its leases have been running out since the stall began
-                self.since.setdefault((member, 'isolated'), self.since.get((member, 'unresponsive'), before))
+            stalled = duration((member, 'stalled'), member in self.paused)
+            if stalled and self._runs(member) and self._is_isolated(member):  # its leases have run out during the stall too
+                self.since[member, 'isolated'] = min(after - stalled, self.since.get((member, 'isolated'), before))
             isolated = duration((member, 'isolated'), member.proc is not None and self._is_isolated(member))
             unresponsive = duration((member, 'unresponsive'), member in self.paused or (member.sid, HUB) in self.cuts)
             exposure.isolated = max(exposure.isolated, isolated * self._runs(member))
