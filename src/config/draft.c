@@ -38,7 +38,8 @@ struct zk_config_draft {
     zk_config_texts_t texts;
     apr_time_t changed; /* the ctime of zoo.cfg, whose permissions the files have */
     draft_sync_t syncs[SYNCS];
-    bool is_used; /* zoo.cfg may refer to the dynamic file */
+    bool is_used;    /* zoo.cfg may refer to the dynamic file */
+    bool is_overdue; /* a wait for its syncs has timed out */
 };
 
 static void run_sync(void *baton)
@@ -168,9 +169,10 @@ bool zk_config_draft_is_syncing(zk_config_draft_t *draft, int32_t wait_ms)
 
     for (int kind = 0; draft != NULL && kind < SYNCS; kind++) {
         while (atomic_load(&draft->syncs[kind].is_running)) {
-            if (plat_monotonic_ms() >= until_ms)
+            if (draft->is_overdue || wait_ms == 0)
                 return true;
             apr_sleep(apr_time_from_msec(1));
+            draft->is_overdue = plat_monotonic_ms() >= until_ms;
         }
     }
     return false;

@@ -94,3 +94,15 @@ bool zk_quorum_is_same(const zk_server_list_t *a, const zk_server_list_t *b)
     }
     return true;
 }
+
+bool zk_quorum_remains(const zk_server_list_t *before, const zk_server_list_t *after)
+{
+    bool stays[ZK_VOTERS_MAX] = {false};
+
+    for (int32_t i = 0; i < before->voters_count; i++) {
+        const zk_member_t *member = zk_server_list_find(after, before->voters[i]->sid);
+
+        stays[i] = member != NULL && !member->is_observer && !zk_member_has_moved(before->voters[i], member);
+    }
+    return zk_quorum_reached(before, stays);
+}

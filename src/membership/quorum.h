@@ -27,4 +27,8 @@ bool zk_quorum_reached(const zk_server_list_t *list, const bool *agrees);
 /* Do A and B name the same voters under the same rule? */
 bool zk_quorum_is_same(const zk_server_list_t *a, const zk_server_list_t *b);
 
+/* Do the voters that AFTER leaves unchanged form a quorum of BEFORE?  If not, servers that restart with BEFORE would
+ * need a member that the operator may have shut down. */
+bool zk_quorum_remains(const zk_server_list_t *before, const zk_server_list_t *after);
+
 #endif

@@ -36,42 +36,35 @@ static bool may_sync_later(const zk_server_t *server)
            zk_server_list_find(server->saved, server->config->server_id) != NULL;
 }
 
-/* Do the voters that AFTER leaves unchanged form a quorum of BEFORE?  If not, servers that restart with BEFORE would
- * need a member that the operator may have shut down. */
-static bool keeps_quorum(const zk_server_list_t *before, const zk_server_list_t *after)
-{
-    bool stays[ZK_VOTERS_MAX] = {false};
-
-    for (int32_t i = 0; i < before->voters_count; i++) {
-        const zk_member_t *member = zk_server_list_find(after, before->voters[i]->sid);
-
-        stays[i] = member != NULL && !member->is_observer && !zk_member_has_moved(before->voters[i], member);
-    }
-    return zk_quorum_reached(before, stays);
-}
-
 static void begin_late_draft(zk_server_t *server, const zk_server_list_t *servers)
 {
     zk_config_draft_end(&server->draft);
     server->draft = zk_config_draft_begin(server->config, server->saved, servers, NULL, server->pool);
 }
 
+static bool is_same_host(const char *one, const char *other)
+{
+    return one == NULL || other == NULL ? one == other : strcmp(one, other) == 0;
+}
+
+static bool keeps_client_addresses(const zk_member_t *before, const zk_member_t *after)
+{
+    return before->client_port == after->client_port && is_same_host(before->client_host, after->client_host) &&
+           before->secure_port == after->secure_port && is_same_host(before->secure_host, after->secure_host);
+}
+
 /* Would a crash before SERVERS and any proposed list are saved be harmless?  A voter would need a quorum of the
  * previous list again, until it reaches a server that has saved the new one.  So the quorum that has committed a change
- * of the voters must save it.  `zkserver status` reads the client ports from the files. */
+ * of the voters must save it.  `zkserver status` and the next save read the client addresses from the files. */
 static bool may_save_later(const zk_server_t *server, const zk_server_list_t *servers)
 {
-    const zk_member_t *before = zk_server_list_find(server->servers, server->config->server_id);
+    const zk_member_t *before = zk_server_list_find(server->saved, server->config->server_id);
     const zk_member_t *after = zk_server_list_find(servers, server->config->server_id);
 
-    if (!may_sync_later(server))
-        return false;
-    if (servers->version == server->servers->version ||
-        zk_zab_others_save_list(zk_replica_zab(server->replica), server->saved))
-        return true;
-    return before != NULL && after != NULL && before->client_port == after->client_port &&
-           before->secure_port == after->secure_port && keeps_quorum(server->servers, servers) &&
-           ((before->is_observer && after->is_observer) || zk_quorum_is_same(server->servers, servers));
+    return may_sync_later(server) && after != NULL && keeps_client_addresses(before, after) &&
+           zk_quorum_remains(server->servers, servers) &&
+           ((before->is_observer && after->is_observer) || zk_quorum_is_same(server->servers, servers) ||
+            zk_zab_others_save_list(zk_replica_zab(server->replica), server->saved));
 }
 
 /* Returns true if the files for the committed list SERVERS, or for an earlier one, are still syncing after WAIT_MS. */
@@ -88,17 +81,17 @@ static bool syncs_in_background(zk_server_t *server, const zk_server_list_t *ser
     return zk_config_draft_is_syncing(server->draft, wait_ms);
 }
 
-static apr_status_t save_committed(zk_server_t *server, const zk_server_list_t *servers, bool may_defer,
-                                   apr_pool_t *scratch, zk_note_t *note)
+static apr_status_t save_committed(zk_server_t *server, const zk_server_list_t *servers, apr_pool_t *scratch,
+                                   zk_note_t *note)
 {
     bool is_saved = zk_config_draft_commit(server->draft, server->saved, servers);
 
-    if (is_saved && (may_defer || (may_sync_later(server) && keeps_quorum(server->saved, servers))))
-        return APR_SUCCESS;
     if (!is_saved) { /* even a late draft syncs its files in parallel */
         begin_late_draft(server, servers);
         is_saved = zk_config_draft_commit(server->draft, server->saved, servers);
     }
+    if (is_saved && may_sync_later(server) && zk_quorum_remains(server->servers, servers))
+        return APR_SUCCESS;
     zk_config_draft_end(&server->draft);
     return is_saved ? APR_SUCCESS : zk_config_save_servers(server->config, server->saved, servers, scratch, note);
 }
@@ -126,7 +119,7 @@ static apr_status_t save_proposed(zk_server_t *server, const zk_server_list_t *n
 
 /* Write both lists to the files of the configuration.  A failure is logged: the log of transactions
  * has a proposed list too, and other servers tell this one which list is in force. */
-static void save(zk_server_t *server, const zk_server_list_t *servers, const zk_server_list_t *next, bool may_defer)
+static void save(zk_server_t *server, const zk_server_list_t *servers, const zk_server_list_t *next)
 {
     zk_patience_t patience = zk_file_set_patience(ZK_PATIENCE_MOMENT);
     zk_note_t note = {""};
@@ -135,7 +128,7 @@ static void save(zk_server_t *server, const zk_server_list_t *servers, const zk_
 
     apr_pool_create_ex(&scratch, server->pool, zk_pool_abort, NULL);
     if (servers->version != server->saved->version)
-        rv = save_committed(server, servers, may_defer, scratch, &note);
+        rv = save_committed(server, servers, scratch, &note);
     else
         zk_config_draft_end(&server->draft);
     if (rv == APR_SUCCESS) {
@@ -163,18 +156,16 @@ static void save(zk_server_t *server, const zk_server_list_t *servers, const zk_
 /* An attempt syncs files on the main thread, so none is made while zoo.cfg, which is written last, is still open. */
 void zk_server_save_servers(zk_server_t *server)
 {
-    bool may_defer = server->awaits_draft && !server->stopping;
-
     if (server->save_pause_ms == 0 && !server->awaits_draft)
         return;
-    if (may_defer && syncs_in_background(server, server->servers, 0))
+    if (server->awaits_draft && !server->stopping && syncs_in_background(server, server->servers, 0))
         return;
     server->awaits_draft = false;
     if (server->save_pause_ms != 0 && server->servers->version != server->saved->version &&
         plat_file_is_in_use(server->config->file))
         put_off_saving(server);
     else
-        save(server, server->servers, zk_zab_next_servers(zk_replica_zab(server->replica)), may_defer);
+        save(server, server->servers, zk_zab_next_servers(zk_replica_zab(server->replica)));
 }
 
 /* ---- the ports for clients ---- */
@@ -215,9 +206,7 @@ typedef struct port_move {
 
 static bool moves(const port_move_t *move)
 {
-    const char *a = move->address->host, *b = move->wanted.host;
-
-    return move->address->port != move->wanted.port || (a == NULL || b == NULL ? a != b : strcmp(a, b) != 0);
+    return move->address->port != move->wanted.port || !is_same_host(move->address->host, move->wanted.host);
 }
 
 static void close_old(zk_server_t *server, const port_move_t *move)
@@ -313,13 +302,12 @@ void zk_server_use_servers(zk_server_t *server)
         zk_server_list_with_hosts(zk_zab_servers(zab), server->servers, &self);
     zk_server_list_t *next =
         proposed != NULL ? zk_server_list_with_hosts(proposed, server->servers, &self) : NULL;
-    bool may_defer = may_save_later(server, servers);
 
     zk_peers_flush(server->peers); /* the heartbeats that announce this pause */
     zk_peers_use_servers(server->peers, servers, next);
-    server->awaits_draft = may_defer && syncs_in_background(server, servers, DRAFT_WAIT_MS);
+    server->awaits_draft = may_save_later(server, servers) && syncs_in_background(server, servers, DRAFT_WAIT_MS);
     if (!server->awaits_draft)
-        save(server, servers, proposed, may_defer);
+        save(server, servers, proposed);
     move_client_ports(server, servers);
     zk_source_set_quorum_size(server->source, servers->voters_count);
     zk_server_list_release(next);

@@ -75,7 +75,8 @@ static void replace(zk_zab_t *zab, const zk_server_list_t *servers, const zk_ser
         zab->lists_loaded = true;
         return;
     }
-    zk_heartbeat_announce_fsync(zab, outputs);
+    if (!zab->disk_watch.is_hung) /* nobody should wait for a leader that blocks on a hung disk */
+        zk_heartbeat_announce_fsync(zab, outputs);
     zk_zab_output(outputs, ZK_ZAB_SERVERS);
 }
 
@@ -234,11 +235,15 @@ static void settle_known(zk_zab_t *zab, int64_t zxid, const zk_server_list_t *li
 }
 
 /* The files can be several changes behind the log.  A leader proposes a change only after the previous one is
- * committed, so only the last one in the log is in doubt.  A list without a version is an operator's, and stays. */
+ * committed, so only the last one in the log is in doubt.  A list without a version is an operator's, and stays.
+ * A change that replaces a quorum is never saved late, so such a list may come from another ensemble's data. */
 static void activate_previous(zk_zab_t *zab)
 {
-    if (zab->voters.next_counts && zab->voters.servers->version != 0 && !ZK_MUTATION(logged_list_skipped))
-        activate(zab, zab->voters.next, NULL);
+    const zk_voters_t *voters = &zab->voters;
+
+    if (voters->next_counts && voters->servers->version != 0 && zk_quorum_remains(voters->servers, voters->next) &&
+        !ZK_MUTATION(logged_list_skipped))
+        activate(zab, voters->next, NULL);
 }
 
 bool zk_reconfig_proposed(zk_zab_t *zab, int64_t zxid, zk_str_t payload, zk_zab_outputs_t *outputs)

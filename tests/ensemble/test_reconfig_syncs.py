@@ -1,6 +1,7 @@
 """Tests that a reconfiguration syncs the configuration in a safe order, and that clients do not wait for those syncs."""
 
 import contextlib
+import shutil
 from pathlib import Path
 
 import pytest
@@ -10,6 +11,7 @@ from harness import wire as w
 from harness.client import Client
 from harness.disk import Disk
 from harness.network import free_port
+from harness.server import LEADER
 from harness.waiting import wait_for
 
 pytestmark = pytest.mark.apart  # the archive and the audit log would share the traced directory
@@ -106,7 +108,7 @@ def test_a_voter_of_the_committing_quorum_saves_new_voters_and_its_client_port_b
     disks = {member: Disk(member) for member in ensemble}
     ensemble.start().wait_for_list()
     member, other, _ = ensemble.followers()
-    other.kill()
+    other.kill()  # the commit needs MEMBER
     admin, config = Client(member).authenticate(), Path(member.config_path)
     before = config.read_text()
     disks[member].slow_down()
@@ -133,8 +135,6 @@ def test_changes_that_the_others_commit_do_not_block_a_voter_whose_disk_hangs(ou
             client.do(w.RECONFIG, w.reconfig(leaving=str(leaving.sid)))
             ensemble.named.remove(leaving.sid)
             ensemble.discard(leaving.sid)
-        member.port = free_port()
-        client.do(w.RECONFIG, w.reconfig(ensemble.line(member.sid)))
         client.create('/after')
         if is_killed:  # the restarted member is needed for a quorum, and most voters in its files are gone
             wait_until_saved(partner)
@@ -165,3 +165,39 @@ def test_a_member_whose_files_are_two_changes_behind_recovers_the_lists_from_its
     proposed = Path(f'{config}.dynamic.next')
     wait_for(lambda: f'version={versions[1]}' in proposed.read_text(), 'the proposed list', ignore=FileNotFoundError)
     assert f'.dynamic.{versions[0]}' in config.read_text()
+
+
+def test_the_changes_in_the_log_of_another_ensemble_do_not_replace_the_saved_list(ours):
+    source, target = Reconfigurable([ours] * 3), Reconfigurable([ours] * 3)
+    target.start().wait_for_list()
+    member = target[1]
+    wait_until_saved(member)
+    target.kill_all()
+    source.start(leader=3).wait_for_list()
+    for _ in range(2):
+        source[2].port = free_port()
+        source.change([2])
+    source[1].stop()
+    source.kill_all()
+    shutil.rmtree(Path(member.data_dir, 'version-2'))
+    shutil.copytree(Path(source[1].data_dir, 'version-2'), Path(member.data_dir, 'version-2'))
+    config = Path(member.config_path)
+    before = config.read_text()
+    member.launch(keep_config=True)
+    wait_for(Path(f'{config}.dynamic.next').exists, 'the proposed list')
+    assert config.read_text() == before
+
+
+def test_a_leader_that_must_wait_for_its_hung_disk_is_replaced_before_the_sync_limit(ours):
+    ensemble = Reconfigurable([ours] * 3, cfg={'syncLimit': '7200', 'leaderTimeoutMs': None, 'leaderDiskTimeoutMs': None})
+    disks = {member: Disk(member) for member in ensemble}
+    ensemble.start().wait_for_list()
+    leader, followers = ensemble.leader(), ensemble.followers()
+    client = Client(followers[0]).authenticate()
+    with disks[leader].hangs():
+        wait_for(lambda: client.set('/', b'') and 'has finished no write' in leader.log(), 'the hung disk to be detected')
+        leader.port = free_port()
+        client.do(w.RECONFIG, w.reconfig(ensemble.line(leader.sid)))
+        wait_for(lambda: LEADER in [member.role() for member in followers], 'another leader')
+    ensemble.settle().wait_for_list()
+    wait_until_saved(leader)

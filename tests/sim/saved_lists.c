@@ -40,6 +40,8 @@ static bool may_save_later(const sim_server_t *server)
 
     if (!zk_zab_is_serving(zab) || server->servers == NULL || zk_server_list_find(server->servers, server->sid) == NULL)
         return false;
+    if (!zk_quorum_remains(server->used_servers, zk_zab_servers(zab)))
+        return false;
     return zk_zab_state(zab) == ZK_SERVER_OBSERVING || zk_zab_others_save_list(zab, server->servers) ||
            zk_quorum_is_same(server->used_servers, zk_zab_servers(zab));
 }

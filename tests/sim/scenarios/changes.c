@@ -418,9 +418,9 @@ static void files_behind_the_log(sim_t *sim, int variant)
     story_commits(sim, 1 + variant);
     sides.leader->lists_hang_until_us = INT64_MAX;
     sim_disk_hang(&sides.leader->disk, sim->now_us + (200 * SIM_MS), 0);
-    story_change(sim, sides.after, "");
-    first = sim->proposed_version;
     story_change(sim, "12345", "");
+    first = sim->proposed_version;
+    story_change(sim, sides.after, "");
     while (!sim->failed && !sim_disk_holds(&sides.leader->disk, sim->proposed_version))
         sim_next(sim, sim->now_us + SIM_MS);
     if (sides.leader->servers->version >= first)
