@@ -75,8 +75,7 @@ static void replace(zk_zab_t *zab, const zk_server_list_t *servers, const zk_ser
         zab->lists_loaded = true;
         return;
     }
-    if (!zab->disk_watch.is_hung) /* nobody should wait for a leader that blocks on a hung disk */
-        zk_heartbeat_announce_fsync(zab, outputs);
+    zk_heartbeat_announce_fsync(zab, outputs);
     zk_zab_output(outputs, ZK_ZAB_SERVERS);
 }
 

@@ -11,7 +11,6 @@ from harness import wire as w
 from harness.client import Client
 from harness.disk import Disk
 from harness.network import free_port
-from harness.server import LEADER
 from harness.waiting import wait_for
 
 pytestmark = pytest.mark.apart  # the archive and the audit log would share the traced directory
@@ -186,18 +185,3 @@ def test_the_changes_in_the_log_of_another_ensemble_do_not_replace_the_saved_lis
     member.launch(keep_config=True)
     wait_for(Path(f'{config}.dynamic.next').exists, 'the proposed list')
     assert config.read_text() == before
-
-
-def test_a_leader_that_must_wait_for_its_hung_disk_is_replaced_before_the_sync_limit(ours):
-    ensemble = Reconfigurable([ours] * 3, cfg={'syncLimit': '7200', 'leaderTimeoutMs': None, 'leaderDiskTimeoutMs': None})
-    disks = {member: Disk(member) for member in ensemble}
-    ensemble.start().wait_for_list()
-    leader, followers = ensemble.leader(), ensemble.followers()
-    client = Client(followers[0]).authenticate()
-    with disks[leader].hangs():
-        wait_for(lambda: client.set('/', b'') and 'has finished no write' in leader.log(), 'the hung disk to be detected')
-        leader.port = free_port()
-        client.do(w.RECONFIG, w.reconfig(ensemble.line(leader.sid)))
-        wait_for(lambda: LEADER in [member.role() for member in followers], 'another leader')
-    ensemble.settle().wait_for_list()
-    wait_until_saved(leader)
