@@ -95,14 +95,28 @@ bool zk_quorum_is_same(const zk_server_list_t *a, const zk_server_list_t *b)
     return true;
 }
 
+static bool keeps_voter(const zk_server_list_t *list, const zk_member_t *voter)
+{
+    const zk_member_t *member = zk_server_list_find(list, voter->sid);
+
+    return member != NULL && !member->is_observer && !zk_member_has_moved(voter, member);
+}
+
 bool zk_quorum_remains(const zk_server_list_t *before, const zk_server_list_t *after)
 {
     bool stays[ZK_VOTERS_MAX] = {false};
 
-    for (int32_t i = 0; i < before->voters_count; i++) {
-        const zk_member_t *member = zk_server_list_find(after, before->voters[i]->sid);
-
-        stays[i] = member != NULL && !member->is_observer && !zk_member_has_moved(before->voters[i], member);
-    }
+    for (int32_t i = 0; i < before->voters_count; i++)
+        stays[i] = keeps_voter(after, before->voters[i]);
     return zk_quorum_reached(before, stays);
+}
+
+bool zk_quorum_always_remains(const zk_server_list_t *before, const zk_server_list_t *after)
+{
+    int32_t may_fail = (after->voters_count - 1) / 2;
+    int32_t kept = 0;
+
+    for (int32_t i = 0; i < before->voters_count; i++)
+        kept += keeps_voter(after, before->voters[i]) ? 1 : 0;
+    return !before->is_hierarchical && !after->is_hierarchical && kept - may_fail > before->voters_count / 2;
 }

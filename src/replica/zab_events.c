@@ -15,6 +15,7 @@
 #include "replica/learner_requests.h"
 #include "replica/maintenance.h"
 #include "replica/observer_requests.h"
+#include "replica/outstanding_txns.h"
 #include "replica/replica_internal.h"
 #include "replica/roles.h"
 #include "replica/snapshot_transfer.h"
@@ -158,7 +159,8 @@ static bool carry_out_io(zk_replica_t *replica, const zk_zab_output_t *output)
         zk_action_add(replica, ZK_ACTION_UNLISTEN, 0);
         return true;
     case ZK_ZAB_SERVERS:
-        zk_action_add(replica, ZK_ACTION_USE_SERVERS, 0);
+        zk_action_add(replica, ZK_ACTION_USE_SERVERS, 0)->acknowledges =
+            replica->role == ZK_ROLE_LEADER || zk_outstanding_txns_has(replica->outstanding_txns, ZK_OP_RECONFIG);
         return true;
     case ZK_ZAB_CONNECT_LEADER:
         connect_leader(replica, output);

@@ -55,16 +55,22 @@ static bool keeps_client_addresses(const zk_member_t *before, const zk_member_t 
 
 /* Would a crash before SERVERS and any proposed list are saved be harmless?  A voter would need a quorum of the
  * previous list again, until it reaches a server that has saved the new one.  So the quorum that has committed a change
- * of the voters must save it.  `zkserver status` and the next save read the client addresses from the files. */
-static bool may_save_later(const zk_server_t *server, const zk_server_list_t *servers)
+ * of the voters must save it.  So must a server that ACKNOWLEDGES it, because the operator then relies on the new
+ * quorums.  `zkserver status` and the next save read the client addresses from the files. */
+static bool may_save_later(const zk_server_t *server, const zk_server_list_t *servers, bool acknowledges)
 {
     const zk_member_t *before = zk_server_list_find(server->saved, server->config->server_id);
     const zk_member_t *after = zk_server_list_find(servers, server->config->server_id);
 
-    return may_sync_later(server) && after != NULL && keeps_client_addresses(before, after) &&
-           zk_quorum_remains(server->servers, servers) &&
-           ((before->is_observer && after->is_observer) || zk_quorum_is_same(server->servers, servers) ||
-            zk_zab_others_save_list(zk_replica_zab(server->replica), server->saved));
+    if (!may_sync_later(server) || after == NULL || !keeps_client_addresses(before, after) ||
+        !zk_quorum_remains(server->servers, servers))
+        return false;
+    if (zk_quorum_is_same(server->servers, servers))
+        return true;
+    if (acknowledges && !zk_quorum_always_remains(server->servers, servers))
+        return false;
+    return (before->is_observer && after->is_observer) ||
+           zk_zab_others_save_list(zk_replica_zab(server->replica), server->saved);
 }
 
 /* Returns true if the files for the committed list SERVERS, or for an earlier one, are still syncing after WAIT_MS. */
@@ -293,7 +299,7 @@ static void move_client_ports(zk_server_t *server, const zk_server_list_t *serve
 
 /* Links and files get the lists with the hosts that this server knows: a wildcard address in the line of another server
  * does not replace its name, and this server goes on listening on its own. */
-void zk_server_use_servers(zk_server_t *server)
+void zk_server_use_servers(zk_server_t *server, bool acknowledges)
 {
     const zk_zab_t *zab = zk_replica_zab(server->replica);
     const zk_server_list_t *proposed = zk_zab_next_servers(zab);
@@ -305,7 +311,8 @@ void zk_server_use_servers(zk_server_t *server)
 
     zk_peers_flush(server->peers); /* the heartbeats that announce this pause */
     zk_peers_use_servers(server->peers, servers, next);
-    server->awaits_draft = may_save_later(server, servers) && syncs_in_background(server, servers, DRAFT_WAIT_MS);
+    server->awaits_draft =
+        may_save_later(server, servers, acknowledges) && syncs_in_background(server, servers, DRAFT_WAIT_MS);
     if (!server->awaits_draft)
         save(server, servers, proposed);
     move_client_ports(server, servers);

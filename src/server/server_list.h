@@ -5,8 +5,8 @@
 #include "server/server_internal.h"
 
 /* The replica goes by other lists: connect to their servers, save both, and accept clients
- * where the list in force says. */
-void zk_server_use_servers(zk_server_t *server);
+ * where the list in force says.  ACKNOWLEDGES is the field of the action. */
+void zk_server_use_servers(zk_server_t *server, bool acknowledges);
 
 /* Write the lists to the files of the configuration, if another program or a slow disk has prevented that. */
 void zk_server_save_servers(zk_server_t *server);

@@ -102,15 +102,20 @@ static zk_str_t with_leader(zk_zab_t *zab, int64_t designated, const zk_proposal
 }
 
 /* The txn of PROPOSAL, which changes the server list, is committed: every server takes the list over
- * with it, and learns who leads from now on. */
+ * with it, and learns who leads from now on.  A leader that remains a voter saves the list before any server can
+ * respond: the responding one may be about to leave, and a remaining voter must know of the commit after a crash. */
 static void activate(zk_zab_t *zab, const zk_proposal_t *proposal, zk_zab_outputs_t *outputs)
 {
     int64_t designated = zk_reconfig_designated(zab);
     zk_str_t bytes = with_leader(zab, designated, proposal);
+    bool saves_first = zk_quorum_place(zab->voters.next, zab->options.self) >= 0 && !ZK_MUTATION(list_sent_unsaved);
 
+    if (saves_first)
+        zk_reconfig_lead(zab, designated, outputs);
     send_committed(zab, proposal->zxid, ZK_PACKET_COMMIT_AND_ACTIVATE, zk_str_n(bytes.data, 8),
                    ZK_PACKET_INFORM_AND_ACTIVATE, bytes, outputs);
-    zk_reconfig_lead(zab, designated, outputs);
+    if (!saves_first)
+        zk_reconfig_lead(zab, designated, outputs);
 }
 
 void zk_broadcast_pass_on(zk_zab_t *zab, const zk_quorum_packet_t *packet,

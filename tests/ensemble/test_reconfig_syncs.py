@@ -2,6 +2,7 @@
 
 import contextlib
 import shutil
+from concurrent.futures import ThreadPoolExecutor, wait
 from pathlib import Path
 
 import pytest
@@ -128,14 +129,20 @@ def test_changes_that_the_others_commit_do_not_block_a_voter_whose_disk_hangs(ou
     follower, spare, *removed = ensemble.followers()
     member, partner = (ensemble.leader(), follower) if role == 'leader' else (follower, ensemble.leader())
     wait_until_saved(member)
-    client = Client(member).authenticate()
+    client, admin = Client(member).authenticate(), Client(partner).authenticate()
     with disks[member].hangs():
-        for leaving in removed:
-            client.do(w.RECONFIG, w.reconfig(leaving=str(leaving.sid)))
-            ensemble.named.remove(leaving.sid)
-            ensemble.discard(leaving.sid)
+        client.do(w.RECONFIG, w.reconfig(leaving=str(removed[0].sid)))
+        ensemble.named.remove(removed[0].sid)
+        ensemble.discard(removed[0].sid)
+        if role == 'follower':
+            admin.do(w.RECONFIG, w.reconfig(leaving=str(removed[1].sid)))
+            ensemble.named.remove(removed[1].sid)
+            ensemble.discard(removed[1].sid)
+        else:  # the leader would have to save a change from four to three voters
+            spare.port = free_port()
+            admin.do(w.RECONFIG, w.reconfig(ensemble.line(spare.sid)))
         client.create('/after')
-        if is_killed:  # the restarted member is needed for a quorum, and most voters in its files are gone
+        if is_killed:  # the restarted member is needed for a quorum
             wait_until_saved(partner)
             member.kill()
             spare.kill()
@@ -144,6 +151,31 @@ def test_changes_that_the_others_commit_do_not_block_a_voter_whose_disk_hangs(ou
     ensemble.settle().wait_for_list()
     wait_until_saved(member)
     assert Client(member).sync().exists('/after')
+
+
+@pytest.mark.parametrize(('slow', 'responder'), [(0, 0), (0, 4), (1, 1)], ids=['leader', 'leader via removed', 'follower'])
+def test_an_acknowledged_removal_survives_a_crash_of_all_servers(ours, slow, responder):
+    ensemble = Reconfigurable([ours] * 5)
+    disks = {member: Disk(member) for member in ensemble}
+    ensemble.start().wait_for_list()
+    members = [ensemble.leader(), *ensemble.followers()]
+    admin = Client(members[responder]).authenticate()
+    for member in members:
+        wait_until_saved(member)
+    config = Path(members[2].config_path)
+    before = config.read_text()
+    with ThreadPoolExecutor() as pool:
+        with disks[members[slow]].hangs():
+            request = pool.submit(admin.do, w.RECONFIG, w.reconfig(leaving=f'{members[3].sid},{members[4].sid}'))
+            if wait([request], timeout=1).done:  # a response that has not waited for the disk
+                ensemble.kill_all()
+        request.result()
+    ensemble.kill_all()
+    config.write_text(before)  # as if this server had not received the commit
+    for member in (members[slow], members[2]):
+        member.launch(keep_config=True)
+    ensemble.settle()
+    assert Client(members[2]).get('/zookeeper/config').count(b'server.') == 3
 
 
 def test_a_member_whose_files_are_two_changes_behind_recovers_the_lists_from_its_log(ours):

@@ -480,7 +480,7 @@ void sim_ensemble_carry_out(sim_t *sim, sim_server_t *server, zk_action_t *actio
         sim_stopped(sim, server);
         break;
     case ZK_ACTION_USE_SERVERS:
-        sim_save_lists(sim, server);
+        sim_save_lists(sim, server, action->acknowledges);
         break;
     case ZK_ACTION_SAVE_REFUSAL:
         if (!sim->has_two_histories)

@@ -34,7 +34,7 @@ static void write_after_hang(sim_t *sim, void *object, uint64_t life, uint64_t u
         write_lists(server);
 }
 
-static bool may_save_later(const sim_server_t *server)
+static bool may_save_later(const sim_server_t *server, bool acknowledges)
 {
     const zk_zab_t *zab = zk_replica_zab(server->replica);
 
@@ -42,13 +42,16 @@ static bool may_save_later(const sim_server_t *server)
         return false;
     if (!zk_quorum_remains(server->used_servers, zk_zab_servers(zab)))
         return false;
-    return zk_zab_state(zab) == ZK_SERVER_OBSERVING || zk_zab_others_save_list(zab, server->servers) ||
-           zk_quorum_is_same(server->used_servers, zk_zab_servers(zab));
+    if (zk_quorum_is_same(server->used_servers, zk_zab_servers(zab)))
+        return true;
+    if (acknowledges && !zk_quorum_always_remains(server->used_servers, zk_zab_servers(zab)))
+        return false;
+    return zk_zab_state(zab) == ZK_SERVER_OBSERVING || zk_zab_others_save_list(zab, server->servers);
 }
 
-void sim_save_lists(sim_t *sim, sim_server_t *server)
+void sim_save_lists(sim_t *sim, sim_server_t *server, bool acknowledges)
 {
-    if (sim->now_us < server->lists_hang_until_us && may_save_later(server))
+    if (sim->now_us < server->lists_hang_until_us && may_save_later(server, acknowledges))
         write_after_hang(sim, server, server->life, 0);
     else
         write_lists(server);

@@ -804,7 +804,7 @@ void sim_survey_answered(sim_t *sim, sim_client_t *client, int32_t kind, int32_t
 /* ---- saved_lists.c ---- */
 
 /* Carry out ZK_ACTION_USE_SERVERS. */
-void sim_save_lists(sim_t *sim, sim_server_t *server);
+void sim_save_lists(sim_t *sim, sim_server_t *server, bool acknowledges);
 
 /* ---- changes.c ---- */
 

@@ -406,21 +406,56 @@ static void demoted_with_more(sim_t *sim, int variant)
     story_commits(sim, 10);
 }
 
-/* The others commit two changes of the voters without the leader's disk.  Its log catches up, and the power fails
+/* The others commit the removal of two voters without the leader's disk, and the leader crashes at each step.  A
+ * removed server that knows of the commit may have responded to the operator. */
+static void leader_saves_first(sim_t *sim, int variant)
+{
+    sim_server_t *leader = story_leader(sim, 5);
+    sim_server_t *const kept[2] = {story_follower(sim, 0), story_follower(sim, 1)};
+    const zk_zab_t *removed = zk_replica_zab(story_follower(sim, 2)->replica);
+    int64_t end_us;
+    char after[4];
+
+    name(after, leader, kept);
+    story_commits(sim, 10);
+    story_hush(sim, true);
+    story_pass(sim, 200);
+    leader->lists_hang_until_us = sim->now_us + SIM_SECOND;
+    sim_disk_hang(&leader->disk, sim->now_us + (200 * SIM_MS), 0);
+    story_propose(sim, after, "");
+    story_crash_at(leader, variant);
+    leader->crash_power = false;
+    end_us = sim->now_us + (100 * SIM_MS);
+    while (!sim->failed && sim->now_us < end_us && zk_zab_is_serving(removed)) {
+        sim_next(sim, sim->now_us + SIM_MS);
+        if (zk_zab_servers(removed)->version > leader->servers->version)
+            sim_fail(sim, "a removed server knows of a commit that the leader has not saved");
+    }
+    leader->crash_in = -1;
+    story_hush(sim, false);
+    story_commits(sim, 10);
+}
+
+/* The others add a voter and then an observer without the leader's disk.  Its log catches up, and the power fails
  * before its configuration does. */
 static void files_behind_the_log(sim_t *sim, int variant)
 {
+    char voters[5] = "";
+    char observers[2] = "";
     const zk_zab_t *zab;
     int64_t first;
     sides_t sides;
 
     take_sides(sim, &sides);
+    name(voters, sides.leader, sides.old);
+    voters[3] = (char)('0' + sides.new[0]->sid);
+    observers[0] = (char)('0' + sides.new[1]->sid);
     story_commits(sim, 1 + variant);
     sides.leader->lists_hang_until_us = INT64_MAX;
     sim_disk_hang(&sides.leader->disk, sim->now_us + (200 * SIM_MS), 0);
-    story_change(sim, "12345", "");
+    story_change(sim, voters, "");
     first = sim->proposed_version;
-    story_change(sim, sides.after, "");
+    story_change(sim, voters, observers);
     while (!sim->failed && !sim_disk_holds(&sides.leader->disk, sim->proposed_version))
         sim_next(sim, sim->now_us + SIM_MS);
     if (sides.leader->servers->version >= first)
@@ -432,7 +467,7 @@ static void files_behind_the_log(sim_t *sim, int variant)
     if (zk_zab_servers(zab)->version < first)
         sim_fail(sim, "the former leader could be elected without a quorum of the last list but one");
     story_on(sim, sides.new[0]);
-    story_on(sim, sides.new[1]);
+    story_on(sim, sides.old[0]);
     story_leader(sim, 3);
     story_commits(sim, 10);
     story_all_on(sim);
@@ -465,6 +500,8 @@ const story_t sim_stories_changes[] = {
      "observers_wait_for_their_vote", five, observers_get_a_vote, 12},
     {"demoted", "an observer does not wait for commits of an epoch that has ended", "master_awaits_old_epoch",
      masters_without_holding, demoted_with_more, 12},
+    {"saved first", "the leader saves a removal before another server can acknowledge it", "list_sent_unsaved", five,
+     leader_saves_first, 24},
     {"files behind", "a server whose files are two changes behind finds both lists in its log", "logged_list_skipped",
      five, files_behind_the_log, 8},
     /* No code is for these cases alone; the checkers and the calm phase notice what goes wrong. */
