@@ -31,7 +31,7 @@ bool zk_quorum_is_same(const zk_server_list_t *a, const zk_server_list_t *b);
  * need a member that the operator may have shut down. */
 bool zk_quorum_remains(const zk_server_list_t *before, const zk_server_list_t *after);
 
-/* Does that hold even for each single quorum of AFTER?  Always false if a list has groups. */
+/* Does every quorum of AFTER include a quorum of BEFORE?  Always false if a list has groups. */
 bool zk_quorum_always_remains(const zk_server_list_t *before, const zk_server_list_t *after);
 
 #endif

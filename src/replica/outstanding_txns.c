@@ -96,11 +96,3 @@ const zk_outstanding_txn_t *zk_outstanding_txns_at(const zk_outstanding_txns_t *
 {
     return slot(txns, txns->head + index);
 }
-
-bool zk_outstanding_txns_has(const zk_outstanding_txns_t *txns, int32_t type)
-{
-    for (size_t i = 0; i < zk_outstanding_txns_count(txns); i++)
-        if (zk_outstanding_txns_at(txns, i)->type == type)
-            return true;
-    return false;
-}

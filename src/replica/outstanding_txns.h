@@ -50,7 +50,5 @@ size_t zk_outstanding_txns_count(const zk_outstanding_txns_t *txns);
 uint64_t zk_outstanding_txns_done(const zk_outstanding_txns_t *txns);
 /* The one at INDEX, counted from the first. */
 const zk_outstanding_txn_t *zk_outstanding_txns_at(const zk_outstanding_txns_t *txns, size_t index);
-/* Is one of them a request of TYPE?  Takes linear time. */
-bool zk_outstanding_txns_has(const zk_outstanding_txns_t *txns, int32_t type);
 
 #endif

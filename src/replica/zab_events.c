@@ -9,13 +9,13 @@
 
 #include "base/mutation.h"
 #include "replica/actions.h"
+#include "replica/config_node.h"
 #include "replica/hold.h"
 #include "replica/keeper.h"
 #include "replica/leader_requests.h"
 #include "replica/learner_requests.h"
 #include "replica/maintenance.h"
 #include "replica/observer_requests.h"
-#include "replica/outstanding_txns.h"
 #include "replica/replica_internal.h"
 #include "replica/roles.h"
 #include "replica/snapshot_transfer.h"
@@ -159,8 +159,7 @@ static bool carry_out_io(zk_replica_t *replica, const zk_zab_output_t *output)
         zk_action_add(replica, ZK_ACTION_UNLISTEN, 0);
         return true;
     case ZK_ZAB_SERVERS:
-        zk_action_add(replica, ZK_ACTION_USE_SERVERS, 0)->acknowledges =
-            replica->role == ZK_ROLE_LEADER || zk_outstanding_txns_has(replica->outstanding_txns, ZK_OP_RECONFIG);
+        zk_action_add(replica, ZK_ACTION_USE_SERVERS, 0)->acknowledges = zk_config_node_acknowledges(replica);
         return true;
     case ZK_ZAB_CONNECT_LEADER:
         connect_leader(replica, output);

@@ -55,7 +55,7 @@ static bool keeps_client_addresses(const zk_member_t *before, const zk_member_t 
 
 /* Would a crash before SERVERS and any proposed list are saved be harmless?  A voter would need a quorum of the
  * previous list again, until it reaches a server that has saved the new one.  So the quorum that has committed a change
- * of the voters must save it.  So must a server that ACKNOWLEDGES it, because the operator then relies on the new
+ * of the voters must save it.  A server that ACKNOWLEDGES it must too, because the operator then relies on the new
  * quorums.  `zkserver status` and the next save read the client addresses from the files. */
 static bool may_save_later(const zk_server_t *server, const zk_server_list_t *servers, bool acknowledges)
 {

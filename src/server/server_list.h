@@ -5,7 +5,7 @@
 #include "server/server_internal.h"
 
 /* The replica goes by other lists: connect to their servers, save both, and accept clients
- * where the list in force says.  ACKNOWLEDGES is the field of the action. */
+ * where the list in force says.  ACKNOWLEDGES: the response to a reconfiguration relies on this save. */
 void zk_server_use_servers(zk_server_t *server, bool acknowledges);
 
 /* Write the lists to the files of the configuration, if another program or a slow disk has prevented that. */

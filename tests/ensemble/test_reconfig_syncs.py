@@ -129,20 +129,15 @@ def test_changes_that_the_others_commit_do_not_block_a_voter_whose_disk_hangs(ou
     follower, spare, *removed = ensemble.followers()
     member, partner = (ensemble.leader(), follower) if role == 'leader' else (follower, ensemble.leader())
     wait_until_saved(member)
-    client, admin = Client(member).authenticate(), Client(partner).authenticate()
+    client = Client(member).authenticate()
+    admins = [client, Client(partner).authenticate()]  # the server that acknowledges three of four voters must save them
     with disks[member].hangs():
-        client.do(w.RECONFIG, w.reconfig(leaving=str(removed[0].sid)))
-        ensemble.named.remove(removed[0].sid)
-        ensemble.discard(removed[0].sid)
-        if role == 'follower':
-            admin.do(w.RECONFIG, w.reconfig(leaving=str(removed[1].sid)))
-            ensemble.named.remove(removed[1].sid)
-            ensemble.discard(removed[1].sid)
-        else:  # the leader would have to save a change from four to three voters
-            spare.port = free_port()
-            admin.do(w.RECONFIG, w.reconfig(ensemble.line(spare.sid)))
+        for admin, leaving in zip(admins, removed, strict=True):
+            admin.do(w.RECONFIG, w.reconfig(leaving=str(leaving.sid)))
+            ensemble.named.remove(leaving.sid)
+            ensemble.discard(leaving.sid)
         client.create('/after')
-        if is_killed:  # the restarted member is needed for a quorum
+        if is_killed:  # the restarted member is needed for a quorum, and most voters in its files are gone
             wait_until_saved(partner)
             member.kill()
             spare.kill()
@@ -176,6 +171,19 @@ def test_an_acknowledged_removal_survives_a_crash_of_all_servers(ours, slow, res
         member.launch(keep_config=True)
     ensemble.settle()
     assert Client(members[2]).get('/zookeeper/config').count(b'server.') == 3
+
+
+def test_members_get_the_commit_while_the_leader_waits_for_its_files(ours):
+    """They cannot renew their leases while the list is only proposed."""
+    ensemble = Reconfigurable([ours] * 4, cfg={'syncLimit': '7200'})
+    disks = {member: Disk(member) for member in ensemble}
+    ensemble.start().wait_for_list()
+    leader, (follower, _, removed) = ensemble.leader(), ensemble.followers()
+    wait_until_saved(leader)
+    admin, reader = Client(leader).authenticate(), Client(follower)
+    with disks[leader].hangs():
+        admin.send(w.request(1, w.RECONFIG, w.reconfig(leaving=str(removed.sid))))
+        wait_for(lambda: reader.get('/zookeeper/config').count(b'server.') == 3, 'the new list on a follower')
 
 
 def test_a_member_whose_files_are_two_changes_behind_recovers_the_lists_from_its_log(ours):

@@ -406,22 +406,18 @@ static void demoted_with_more(sim_t *sim, int variant)
     story_commits(sim, 10);
 }
 
-/* The others commit the removal of two voters without the leader's disk, and the leader crashes at each step.  A
- * removed server that knows of the commit may have responded to the operator. */
+/* The leader removes all other voters, and crashes at each step.  A removed server that knows of the commit may have
+ * responded to the operator, who then deletes it. */
 static void leader_saves_first(sim_t *sim, int variant)
 {
-    sim_server_t *leader = story_leader(sim, 5);
-    sim_server_t *const kept[2] = {story_follower(sim, 0), story_follower(sim, 1)};
-    const zk_zab_t *removed = zk_replica_zab(story_follower(sim, 2)->replica);
+    sim_server_t *leader = story_leader(sim, 3);
+    const zk_zab_t *removed = zk_replica_zab(story_follower(sim, 0)->replica);
+    const char after[] = {(char)('0' + leader->sid), '\0'};
     int64_t end_us;
-    char after[4];
 
-    name(after, leader, kept);
     story_commits(sim, 10);
     story_hush(sim, true);
     story_pass(sim, 200);
-    leader->lists_hang_until_us = sim->now_us + SIM_SECOND;
-    sim_disk_hang(&leader->disk, sim->now_us + (200 * SIM_MS), 0);
     story_propose(sim, after, "");
     story_crash_at(leader, variant);
     leader->crash_power = false;
@@ -500,7 +496,7 @@ const story_t sim_stories_changes[] = {
      "observers_wait_for_their_vote", five, observers_get_a_vote, 12},
     {"demoted", "an observer does not wait for commits of an epoch that has ended", "master_awaits_old_epoch",
      masters_without_holding, demoted_with_more, 12},
-    {"saved first", "the leader saves a removal before another server can acknowledge it", "list_sent_unsaved", five,
+    {"saved first", "the leader saves a removal before a removed server can acknowledge it", "list_sent_unsaved", three,
      leader_saves_first, 24},
     {"files behind", "a server whose files are two changes behind finds both lists in its log", "logged_list_skipped",
      five, files_behind_the_log, 8},
