@@ -71,6 +71,7 @@ static void replace(zk_zab_t *zab, const zk_server_list_t *servers, const zk_ser
         if (moves.before[place] < 0)
             admit_voter(zab, place);
     zk_election_move_voters(zab->election, &moves);
+    zk_witness_forget(zab);
     if (outputs == NULL) {
         zab->lists_loaded = true;
         return;

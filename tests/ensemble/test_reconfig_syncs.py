@@ -2,6 +2,7 @@
 
 import contextlib
 import shutil
+import time
 from concurrent.futures import ThreadPoolExecutor, wait
 from pathlib import Path
 
@@ -173,17 +174,18 @@ def test_an_acknowledged_removal_survives_a_crash_of_all_servers(ours, slow, res
     assert Client(members[2]).get('/zookeeper/config').count(b'server.') == 3
 
 
-def test_members_get_the_commit_while_the_leader_waits_for_its_files(ours):
-    """They cannot renew their leases while the list is only proposed."""
-    ensemble = Reconfigurable([ours] * 4, cfg={'syncLimit': '7200'})
+def test_remaining_and_removed_followers_keep_their_leases_while_the_leader_waits_for_its_files(ours):
+    ensemble = Reconfigurable([ours] * 4, cfg={'syncLimit': '7200', 'leaderTimeoutMs': None})
     disks = {member: Disk(member) for member in ensemble}
     ensemble.start().wait_for_list()
     leader, (follower, _, removed) = ensemble.leader(), ensemble.followers()
     wait_until_saved(leader)
-    admin, reader = Client(leader).authenticate(), Client(follower)
+    admin, readers = Client(leader).authenticate(), [Client(member, timeout=10000) for member in (follower, removed)]
     with disks[leader].hangs():
         admin.send(w.request(1, w.RECONFIG, w.reconfig(leaving=str(removed.sid))))
-        wait_for(lambda: reader.get('/zookeeper/config').count(b'server.') == 3, 'the new list on a follower')
+        wait_for(lambda: readers[0].get('/zookeeper/config').count(b'server.') == 3, 'the new list on a follower')
+        time.sleep(3)  # a lease lasts 2.5 s
+        assert [reader.get('/zookeeper/config').count(b'server.') for reader in readers] == [3, 4]
 
 
 def test_a_member_whose_files_are_two_changes_behind_recovers_the_lists_from_its_log(ours):
