@@ -161,26 +161,13 @@ zk_code_t zk_config_node_change(zk_replica_t *replica, const zk_requester_t *req
     return code;
 }
 
-static bool is_link_of_member(const zk_replica_t *replica, uint64_t link)
-{
-    const zk_server_list_t *servers = zk_zab_servers(replica->zab);
-
-    for (int32_t i = 0; i < servers->count; i++) {
-        uint32_t features;
-        uint64_t found;
-
-        if (zk_zab_find_learner(replica->zab, servers->members[i].sid, &found, &features) && found == link)
-            return true;
-    }
-    return false;
-}
-
 bool zk_config_node_acknowledges(const zk_replica_t *replica)
 {
     for (size_t i = 0; i < zk_outstanding_txns_count(replica->outstanding_txns); i++) {
         const zk_outstanding_txn_t *txn = zk_outstanding_txns_at(replica->outstanding_txns, i);
 
-        if (txn->type == ZK_OP_RECONFIG && !is_link_of_member(replica, txn->link))
+        if (txn->type == ZK_OP_RECONFIG &&
+            (txn->link == 0 || zk_zab_saves_for_requester(replica->zab, zk_zab_servers(replica->zab))))
             return true;
     }
     return false;

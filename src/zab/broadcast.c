@@ -101,33 +101,47 @@ static zk_str_t with_leader(zk_zab_t *zab, int64_t designated, const zk_proposal
     return zk_str_n(bytes, 8 + size);
 }
 
-/* Send the commit of LIST to the learners that it names, or to the others.  BYTES are from with_leader. */
-static void send_activation(zk_zab_t *zab, const zk_server_list_t *list, bool to_listed, zk_str_t bytes,
+void zk_zab_set_requester(zk_zab_t *zab, int64_t sid)
+{
+    if (zk_reconfig_is(zab, zab->lead.last_proposed)) {
+        zab->lead.requester_sid = sid;
+        zab->lead.requested_version = zab->lead.last_proposed;
+    }
+}
+
+bool zk_zab_saves_for_requester(const zk_zab_t *zab, const zk_server_list_t *list)
+{
+    return list->version == zab->lead.requested_version && zk_quorum_place(list, zab->options.self) >= 0 &&
+           zk_server_list_find(list, zab->lead.requester_sid) == NULL && !ZK_MUTATION(list_sent_unsaved);
+}
+
+/* Send the commit of LIST to the learners that get it before this server's save, or AFTER_SAVE.  BYTES are from
+ * with_leader. */
+static void send_activation(zk_zab_t *zab, const zk_server_list_t *list, bool after_save, zk_str_t bytes,
                             zk_zab_outputs_t *outputs)
 {
     for (size_t i = 0; i < zab->lead.count; i++) {
         zk_peer_t *peer = zab->lead.peers[i];
-        bool is_listed = zk_server_list_find(list, peer->sid) != NULL || ZK_MUTATION(list_sent_unsaved);
+        bool waits = peer->sid == zab->lead.requester_sid && zk_zab_saves_for_requester(zab, list);
         int32_t type = peer->is_observer ? ZK_PACKET_INFORM_AND_ACTIVATE : ZK_PACKET_COMMIT_AND_ACTIVATE;
         zk_str_t data = peer->is_observer ? bytes : zk_str_n(bytes.data, 8);
 
-        if (is_in_broadcast(peer) && is_listed == to_listed)
+        if (is_in_broadcast(peer) && waits == after_save)
             zk_sync_send(zab, peer, zk_machine_encode(outputs, type, list->version, data), outputs);
     }
 }
 
 /* The txn of PROPOSAL, which changes the server list, is committed: every server takes the list over
- * with it, and learns who leads from now on.  Members get the commit before this server waits for its files, so that
- * they can renew their leases meanwhile (witness.c).  A removed server gets it afterwards: its response to the operator
- * must not precede the save on a remaining server. */
+ * with it, and learns who leads from now on.  Learners get the commit before this server waits for its files, so that
+ * they can renew their leases meanwhile (witness.c).  The exception is a server that has requested its own removal. */
 static void activate(zk_zab_t *zab, const zk_proposal_t *proposal, zk_zab_outputs_t *outputs)
 {
     int64_t designated = zk_reconfig_designated(zab);
     zk_str_t bytes = with_leader(zab, designated, proposal);
 
-    send_activation(zab, zab->voters.next, true, bytes, outputs);
+    send_activation(zab, zab->voters.next, false, bytes, outputs);
     zk_reconfig_lead(zab, designated, outputs);
-    send_activation(zab, zab->voters.servers, false, bytes, outputs);
+    send_activation(zab, zab->voters.servers, true, bytes, outputs);
 }
 
 void zk_broadcast_pass_on(zk_zab_t *zab, const zk_quorum_packet_t *packet,

@@ -9,8 +9,8 @@
  *
  * Only that interval is added to the learner's last confirmation, because the learner may have been cut off earlier.
  *
- * The learner and its witnesses must agree on what a quorum is.  So a follower testifies only if the learner's newest
- * server list is in force there, and no further one is proposed.  The learner itself may still wait for that commit.
+ * A learner with a proposed server list rules out a quorum of both its lists.  A follower testifies only if it has the
+ * learner's newest list in force and no proposed one, so no later list can have been committed either.
  *
  * A message is the heartbeat of a notification, with four numbers.  Earlier releases ignore a negative first one.
  *

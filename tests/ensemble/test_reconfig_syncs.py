@@ -2,7 +2,6 @@
 
 import contextlib
 import shutil
-import time
 from concurrent.futures import ThreadPoolExecutor, wait
 from pathlib import Path
 
@@ -13,7 +12,7 @@ from harness import wire as w
 from harness.client import Client
 from harness.disk import Disk
 from harness.network import free_port
-from harness.waiting import wait_for
+from harness.waiting import let_pass, wait_for
 
 pytestmark = pytest.mark.apart  # the archive and the audit log would share the traced directory
 
@@ -131,7 +130,7 @@ def test_changes_that_the_others_commit_do_not_block_a_voter_whose_disk_hangs(ou
     member, partner = (ensemble.leader(), follower) if role == 'leader' else (follower, ensemble.leader())
     wait_until_saved(member)
     client = Client(member).authenticate()
-    admins = [client, Client(partner).authenticate()]  # the server that acknowledges three of four voters must save them
+    admins = [client, Client(partner).authenticate()]  # the server that responds must save a change from four voters to three
     with disks[member].hangs():
         for admin, leaving in zip(admins, removed, strict=True):
             admin.do(w.RECONFIG, w.reconfig(leaving=str(leaving.sid)))
@@ -180,12 +179,25 @@ def test_remaining_and_removed_followers_keep_their_leases_while_the_leader_wait
     ensemble.start().wait_for_list()
     leader, (follower, _, removed) = ensemble.leader(), ensemble.followers()
     wait_until_saved(leader)
-    admin, readers = Client(leader).authenticate(), [Client(member, timeout=10000) for member in (follower, removed)]
+    admin, readers = Client(removed).authenticate(), [Client(member, timeout=10000) for member in (follower, removed)]
     with disks[leader].hangs():
         admin.send(w.request(1, w.RECONFIG, w.reconfig(leaving=str(removed.sid))))
         wait_for(lambda: readers[0].get('/zookeeper/config').count(b'server.') == 3, 'the new list on a follower')
-        time.sleep(3)  # a lease lasts 2.5 s
+        let_pass(3)  # a lease lasts 2.5 s
         assert [reader.get('/zookeeper/config').count(b'server.') for reader in readers] == [3, 4]
+
+
+def test_a_removed_follower_does_not_wait_for_the_files_of_a_removed_leader(ours):
+    ensemble = Reconfigurable([ours] * 5, cfg={'syncLimit': '7200'})
+    disks = {member: Disk(member) for member in ensemble}
+    ensemble.start().wait_for_list()
+    leader, removed = ensemble.leader(), ensemble.followers()[0]
+    wait_until_saved(leader)
+    admin, config = Client(removed).authenticate(), Path(removed.config_path)
+    before = config.read_text()
+    with disks[leader].hangs():
+        admin.send(w.request(1, w.RECONFIG, w.reconfig(leaving=f'{leader.sid},{removed.sid}')))
+        wait_for(lambda: config.read_text() != before, 'the new list on the removed follower')
 
 
 def test_a_member_whose_files_are_two_changes_behind_recovers_the_lists_from_its_log(ours):

@@ -406,19 +406,29 @@ static void demoted_with_more(sim_t *sim, int variant)
     story_commits(sim, 10);
 }
 
-/* The leader removes all other voters, and crashes at each step.  A removed server that knows of the commit may have
- * responded to the operator, who then deletes it. */
+/* A follower's client removes all followers, and the leader crashes at each step.  Once that follower knows of the
+ * commit, it responds, and the operator may delete it. */
 static void leader_saves_first(sim_t *sim, int variant)
 {
     sim_server_t *leader = story_leader(sim, 3);
-    const zk_zab_t *removed = zk_replica_zab(story_follower(sim, 0)->replica);
-    const char after[] = {(char)('0' + leader->sid), '\0'};
+    const char *const others[] = {"2,3", "1,3", "1,2"};
+    zk_reconfig_request_t request = {ZK_STR_NULL, zk_str(others[leader->index]), ZK_STR_NULL, -1};
+    const zk_zab_t *removed = NULL;
     int64_t end_us;
 
     story_commits(sim, 10);
     story_hush(sim, true);
     story_pass(sim, 200);
-    story_propose(sim, after, "");
+    for (int i = 0; removed == NULL && i < 2 * sim->clients_count; i++) {
+        const sim_server_t *follower = story_follower(sim, i % 2);
+
+        if (story_is_at(&sim->clients[i / 2], follower) && sim_client_change(sim, &sim->clients[i / 2], &request))
+            removed = zk_replica_zab(follower->replica);
+    }
+    if (removed == NULL) {
+        sim_fail(sim, "no follower has a client");
+        return;
+    }
     story_crash_at(leader, variant);
     leader->crash_power = false;
     end_us = sim->now_us + (100 * SIM_MS);
@@ -497,7 +507,7 @@ const story_t sim_stories_changes[] = {
     {"demoted", "an observer does not wait for commits of an epoch that has ended", "master_awaits_old_epoch",
      masters_without_holding, demoted_with_more, 12},
     {"saved first", "the leader saves a removal before a removed server can acknowledge it", "list_sent_unsaved", three,
-     leader_saves_first, 24},
+     leader_saves_first, 32},
     {"files behind", "a server whose files are two changes behind finds both lists in its log", "logged_list_skipped",
      five, files_behind_the_log, 8},
     /* No code is for these cases alone; the checkers and the calm phase notice what goes wrong. */
