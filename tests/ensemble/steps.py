@@ -71,6 +71,16 @@ def files_of(member):
     return Path(member.data_dir, 'version-2')
 
 
+def stop_after_first_snapshots(ensemble):
+    """Stops the running servers when each has taken a snapshot since its start."""
+    wait_for(lambda: all('Snapshot taken' in member.log().rpartition('Reading configuration from')[2] for member in ensemble.up()),
+             'the snapshots of the start')
+    members = ensemble.up()
+    for member in members:
+        member.stop()
+    return members
+
+
 def wait_until_logged(member, path):
     """Waits until the create of PATH is in a log on the disk of MEMBER."""
     wait_for(lambda: any(path.encode() in log.read_bytes() for log in files_of(member).glob('log.*')),

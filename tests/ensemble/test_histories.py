@@ -127,8 +127,7 @@ def test_without_logs_the_top_level_znodes_show_whether_histories_are_related(ou
         for path in ('/old/a', '/old/b', '/old') if is_related else ():
             client.delete(path)
         client.create('/new')
-    for member in restart_others(ensemble).up():
-        member.stop()  # finishes the snapshot of its start
+    steps.stop_after_first_snapshots(restart_others(ensemble))
     for member in ensemble:
         for log in files_of(member).glob('log.*'):
             log.unlink()
@@ -163,8 +162,7 @@ def test_the_znodes_of_a_leader_without_logs_are_compared_with_the_logs_of_a_mem
     copy([ensemble[2]], '/data/version-2', '/../3/data/version-2')
     for _ in range(2):
         create(restart_others(ensemble)[2])
-    for member in restart_others(ensemble).up():
-        member.stop()  # finishes the snapshot of its start
+    for member in steps.stop_after_first_snapshots(restart_others(ensemble)):
         for log in files_of(member).glob('log.*'):
             log.unlink()
     launch(ensemble, 2, 3).settle()
@@ -193,8 +191,7 @@ def test_an_uncommitted_change_at_the_top_level_is_not_another_history(ours, cha
         for path in ('/a', '/b') if change == 'create' else ():
             client.delete(path)
         client.create('/new')
-    for member in restart_others(ensemble).up():
-        member.stop()  # finishes the snapshot of its start
+    for member in steps.stop_after_first_snapshots(restart_others(ensemble)):
         for log in files_of(member).glob('log.*'):
             log.unlink()
     launch(ensemble, 2, 3).settle()

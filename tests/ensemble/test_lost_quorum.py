@@ -5,6 +5,7 @@ from pathlib import Path
 
 import pytest
 
+from ensemble.steps import stop_after_first_snapshots
 from harness import wire as w
 from harness.client import Client
 from harness.ensemble import Ensemble
@@ -118,8 +119,7 @@ def test_a_voter_that_a_quorum_has_demoted_returns_by_itself_after_many_election
         client.create('/new')
     ensemble.wait_for_same_zxid()
     ensemble.kill_all()
-    for member in start_again(ensemble, [2, 3]).up():
-        member.stop()  # finishes the snapshot of its start
+    for member in stop_after_first_snapshots(start_again(ensemble, [2, 3])):
         for log in Path(member.home).rglob('log.*'):  # now nothing proves that the histories agree
             log.unlink()
     start_again(ensemble, [2, 3])
