@@ -9,7 +9,8 @@ from harness import options, trees
 from harness.server import Server
 
 GOLDEN = Path(options.TESTS, 'golden')
-RELEASES = ('paddock-35c3186', 'paddock-64d13ed', 'paddock-7026639', 'paddock-9ea4cd8')  # which tests/promises opens
+# tests/promises opens these.
+RELEASES = ('paddock-35c3186', 'paddock-64d13ed', 'paddock-7026639', 'paddock-9ea4cd8', 'paddock-00c5c0f')
 CONFIG = '/zookeeper/config'
 STAT_FIELDS = ('czxid', 'mzxid', 'ctime', 'mtime', 'version', 'cversion', 'aversion', 'ephemeralOwner', 'dataLength',
                'numChildren', 'pzxid')

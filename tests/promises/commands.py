@@ -16,7 +16,7 @@ def environment(build: Build, home: str) -> dict[str, str]:
 
 def record(table: str, build: Build) -> str:
     """TABLE with the exit codes of BUILD. A failure shows the output of those that differ."""
-    port, work = free_port(), cleanup.folder()
+    port, spare, work = free_port(), free_port(), cleanup.folder()
     Path(work, 'zoo.cfg').write_text('tickTime=2000\ndataDir=%s/data\nclientPort=%d\nclientPortAddress=127.0.0.1\n'
                                      'admin.enableServer=false\n' % (work, port))
     env = environment(build, work)
@@ -25,8 +25,8 @@ def record(table: str, build: Build) -> str:
     for line in table.splitlines():
         if not line.startswith('#'):
             expected, command = line.split(None, 1)
-            done = processes.run(*shlex.split(command.replace('PORT', str(port))), cwd=work, env=env, code=None,
-                                 merged=True)
+            words = shlex.split(command.replace('PORT', str(port)).replace('SPARE', str(spare)))
+            done = processes.run(*words, cwd=work, env=env, code=None, merged=True)
             line = '%d %s' % (done.returncode, command)
             if str(done.returncode) != expected:
                 cleanup.show_on_failure(command, lambda text=done.stdout: text[-300:])
