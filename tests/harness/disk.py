@@ -9,12 +9,13 @@ from harness import cleanup, processes
 
 
 @functools.lru_cache(maxsize=None)
-def library():
-    """The path of disk.c as a shared library, which a process builds once."""
+def library(name='disk'):
+    """The path of NAME.c as a shared library, which a process builds once."""
     processes.need('cc')
-    path = cleanup.program.enter_context(tempfile.TemporaryDirectory(prefix='paddock-')) + '/disk.so'
+    path = cleanup.program.enter_context(tempfile.TemporaryDirectory(prefix='paddock-')) + '/%s.so' % name
+    Path(path).parent.chmod(0o755)  # for servers of other accounts
     processes.run('cc', '-fPIC', '-shared', '-Wall', '-Wextra', '-Werror', '-D_GNU_SOURCE', '-o', path,
-                  Path(__file__).with_suffix('.c'), '-ldl')
+                  Path(__file__).with_name(name + '.c'), '-ldl')
     return path
 
 
