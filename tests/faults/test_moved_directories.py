@@ -226,7 +226,7 @@ def test_a_backup_of_hard_links_keeps_its_epochs(ours):
     backup.hardlink_to(moved / 'acceptedEpoch')
     epoch = backup.read_text()
     ensemble[3].kill()
-    wait_for(lambda: not member.alive() or backup.read_text() != epoch, 'the next epoch')
+    wait_for(lambda: (moved / 'acceptedEpoch').read_text() != epoch, 'the next epoch')
     assert backup.read_text() == epoch
 
 
