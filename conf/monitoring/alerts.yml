@@ -52,6 +52,11 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The disk of {{ $labels.instance }} is full in {{ $value | humanizeDuration }}"
+      - alert: LogLost
+        expr: paddock_log_lost == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has lost its log and accepts no writes: run zkcli backup before a restart"
       - alert: ArchiveLags
         expr: archive_lag_seconds > 300
         for: 1m

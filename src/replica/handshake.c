@@ -46,6 +46,8 @@
 #include "wire/codec.h"
 #include "wire/frame.h"
 #include "wire/keeper.h"
+#include "wire/maintenance.h"
+#include "zab/lost_log.h"
 
 static void put_response(zk_replica_t *replica, zk_replica_client_t *client, int32_t timeout_ms,
                          int64_t session_id, const uint8_t password[16])
@@ -156,13 +158,13 @@ static void create(zk_replica_t *replica, zk_replica_client_t *client)
     while (id == 0 || zk_session_find(replica->sessions, id) != NULL)
         id++;
     replica->next_session_id = id + 1;
-    if (replica->options.local_sessions_enabled || replica->role == ZK_ROLE_READ_ONLY) {
+    if (replica->options.local_sessions_enabled || replica->role == ZK_ROLE_READ_ONLY || client->is_rescue) {
         session = zk_session_add_local(replica->sessions, id, client->timeout_ms);
         attach(replica, client, session);
         zk_local_session_create(replica, client, session);
         return;
     }
-    if (replica->role == ZK_ROLE_LEADER && !zk_prepare_is_possible(replica)) {
+    if (replica->role == ZK_ROLE_LEADER && (!zk_prepare_is_possible(replica) || zk_zab_is_log_blocked(replica->zab))) {
         zk_replica_client_finish(replica, client);
         return;
     }
@@ -302,6 +304,15 @@ static int32_t clamp_timeout(const zk_replica_t *replica, int32_t timeout_ms)
     return timeout_ms;
 }
 
+/* Is REQUEST for the backup of a tree that is only in memory, on a server that cannot commit a new session? */
+static bool is_rescue(const zk_replica_t *replica, const zk_connect_request_t *request)
+{
+    const zk_log_state_t log = zk_zab_log_state(replica->zab);
+
+    return log.is_lost && (log.has_waiting_write || replica->role == ZK_ROLE_READ_ONLY) && request->session_id == 0 &&
+           zk_str_equal_c(request->passwd, ZK_BACKUP_PASSWORD);
+}
+
 void zk_handshake_connect(zk_replica_t *replica, zk_replica_client_t *client, zk_str_t frame)
 {
     zk_reader_t reader = zk_reader(frame.data, zk_str_size(frame));
@@ -319,11 +330,16 @@ void zk_handshake_connect(zk_replica_t *replica, zk_replica_client_t *client, zk
         return;
     }
     client->timeout_ms = clamp_timeout(replica, request.time_out);
+    client->is_rescue = is_rescue(replica, &request);
+    if (client->is_rescue) {
+        create(replica, client);
+        return;
+    }
     if (!zk_lease_grant(replica, client, request.session_id, request.read_only)) {
         zk_replica_client_finish(replica, client); /* another server may have a lease */
         return;
     }
-    if (replica->role == ZK_ROLE_READ_ONLY && !request.read_only) {
+    if (replica->role == ZK_ROLE_READ_ONLY && !(request.read_only && replica->options.read_only_mode)) {
         zk_log_message_not_read_only(replica, client);
         zk_replica_client_finish(replica, client);
         return;

@@ -33,6 +33,7 @@
 #include "replica/snapshot_transfer.h"
 #include "replica/surveys.h"
 #include "replica/syncs.h"
+#include "zab/lost_log.h"
 
 enum { READ_ONLY_GRACE_MS = 2000 };
 
@@ -160,15 +161,18 @@ int64_t zk_role_reached_zxid(const zk_replica_t *replica)
 
 /* ---- read-only mode ---- */
 
-static bool looks_for_leader(const zk_replica_t *replica)
+/* A server that has lost its log uses this mode even if it is disabled, but then only for backups (handshake.c). */
+static bool may_be_read_only(const zk_replica_t *replica)
 {
-    return zk_zab_state(replica->zab) == ZK_SERVER_LOOKING &&
-           zk_zab_phase(replica->zab) == ZK_ZAB_ELECTION;
+    if (zk_zab_is_log_blocked(replica->zab) && zk_zab_phase(replica->zab) == ZK_ZAB_LEAVING)
+        return true;
+    return (replica->options.read_only_mode || zk_zab_log_state(replica->zab).is_lost) &&
+           zk_zab_state(replica->zab) == ZK_SERVER_LOOKING && zk_zab_phase(replica->zab) == ZK_ZAB_ELECTION;
 }
 
 void zk_role_settle(zk_replica_t *replica)
 {
-    if (replica->role == ZK_ROLE_READ_ONLY && !looks_for_leader(replica)) {
+    if (replica->role == ZK_ROLE_READ_ONLY && !may_be_read_only(replica)) {
         zk_info("Leaving read-only mode");
         zk_role_ends(replica);
     }
@@ -178,9 +182,9 @@ void zk_role_tick(zk_replica_t *replica)
 {
     int64_t grace_ms = replica->options.tick_ms;
 
-    if (!replica->options.in_ensemble || !replica->options.read_only_mode)
+    if (!replica->options.in_ensemble)
         return;
-    if (replica->role != ZK_ROLE_NONE || !looks_for_leader(replica) || replica->shutting_down) {
+    if (replica->role != ZK_ROLE_NONE || !may_be_read_only(replica) || replica->shutting_down) {
         replica->looking_since_ms = -1;
         return;
     }
@@ -188,7 +192,9 @@ void zk_role_tick(zk_replica_t *replica)
         replica->looking_since_ms = replica->mono_ms;
     if (grace_ms < READ_ONLY_GRACE_MS)
         grace_ms = READ_ONLY_GRACE_MS;
-    if (!replica->has_state || replica->mono_ms - replica->looking_since_ms < grace_ms)
+    if (zk_zab_is_log_blocked(replica->zab))
+        grace_ms = 0;
+    if (!replica->has_state || replica->deliveries_wait || replica->mono_ms - replica->looking_since_ms < grace_ms)
         return;
     zk_hold_give_up(replica, "there is no leader");
     zk_info("No leader, starting read-only mode");

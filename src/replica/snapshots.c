@@ -36,6 +36,7 @@
 #include "replica/replica_internal.h"
 #include "replica/snapshot_transfer.h"
 #include "tree/walk.h"
+#include "zab/lost_log.h"
 
 #define CHUNK_BYTES ((size_t)256 * 1024)
 #define CHUNK_ZNODES ((size_t)2048)
@@ -165,9 +166,19 @@ static bool has_role(const zk_replica_t *replica)
     return replica->role == ZK_ROLE_LEADER || replica->role == ZK_ROLE_LEARNER || ZK_MUTATION(snapshot_without_role);
 }
 
+/* Without a log, the tree must be saved or backed up regardless.  No role can begin while a write waits. */
+static bool lacks_log(const zk_replica_t *replica)
+{
+    const zk_log_state_t log = zk_zab_log_state(replica->zab);
+
+    return (log.has_waiting_write || (log.is_lost && replica->role == ZK_ROLE_READ_ONLY)) &&
+           zk_replica_saving(replica).is_possible;
+}
+
 static bool can_begin(const zk_replica_t *replica)
 {
-    return has_role(replica) && !replica->snapshots->awaits_done && !replica->snapshots->has_given_up;
+    return (has_role(replica) || lacks_log(replica)) && !replica->snapshots->awaits_done &&
+           !replica->snapshots->has_given_up;
 }
 
 static bool is_applied(const zk_replica_t *replica, int64_t zxid)

@@ -72,6 +72,8 @@ static void pause_if_full(zk_replica_t *replica, zk_replica_client_t *client)
 {
     if (zk_pause_has(client, ZK_PAUSE_IN_PROCESS) || !is_above(replica, 4))
         return;
+    if (client->is_rescue) /* the writes in process never complete; shares.c still limits this client */
+        return;
     client->paused_prev = NULL;
     client->paused_next = replica->throttle->paused_first;
     if (client->paused_next != NULL)

@@ -21,6 +21,7 @@
 #include "replica/receive.h"
 #include "replica/replica_internal.h"
 #include "replica/throttle.h"
+#include "zab/lost_log.h"
 
 typedef struct ticket {
     struct ticket *next;
@@ -117,7 +118,7 @@ bool zk_throttle_queue_admits(zk_replica_t *replica, const zk_replica_client_t *
     int32_t type = type_of(client, frame);
 
     if (!is_exempt(replica, type) && (replica->throttle_queue->first != NULL || is_full_for(replica, type)))
-        return false;
+        return zk_zab_is_log_blocked(replica->zab) && client->inbox.throttled == 0; /* or a backup would never start */
     if (replica->options.throttle_requests_max > 0)
         zk_reservoir_add(&replica->stats.throttle_time, 0);
     return true;

@@ -35,7 +35,8 @@ typedef struct zk_health_sources {
 
 /* The measurements from which this server's problems follow; -1: unknown, or not applicable. */
 typedef struct zk_health_readings {
-    bool is_disk_hung, lacks_files, is_detached, has_failed_reload, has_public_client_port;
+    bool is_disk_hung, lacks_files, is_detached, is_log_lost, has_saved_again;
+    bool has_failed_reload, has_public_client_port;
     const char *unusable_setting; /* whose certificate or JAAS file is unusable; NULL: none */
     int64_t disk_free_bytes, disk_full_in_ms, data_bytes, fsync_ms;
     int64_t outstanding;

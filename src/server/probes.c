@@ -71,7 +71,7 @@ static bool describe_readiness(zk_inquiry_t *inquiry, const zk_admin_facts_t *fa
     bool is_ready = facts->is_serving && !facts->is_read_only && !zk_replica_is_drained(facts->replica);
     char text[ZK_MANAGER_TEXT_BYTES];
 
-    if (zk_zab_is_in_doubt(zk_replica_zab(facts->replica), facts->mono_ms))
+    if (zk_zab_is_in_doubt(zk_replica_zab(facts->replica), facts->mono_ms) || facts->is_log_lost)
         is_ready = false;
     if (facts->is_log_stalled || zk_disk_watch_health(zk_replica_zab(facts->replica)) == ZK_DISK_HEALTH_HUNG)
         is_ready = false;

@@ -31,7 +31,15 @@ enum {
     START_PURGE_MS_MAX = 20000
 };
 
-typedef enum snapshot_job_kind { JOB_BEGIN, JOB_CHUNK, JOB_END, JOB_ABORT, JOB_PURGE, JOB_LOOK } snapshot_job_kind_t;
+typedef enum snapshot_job_kind {
+    JOB_BEGIN,
+    JOB_CHUNK,
+    JOB_END,
+    JOB_ABORT,
+    JOB_PURGE,
+    JOB_LOOK,
+    JOB_CHECK
+} snapshot_job_kind_t;
 
 typedef struct snapshot_job {
     snapshot_job_kind_t kind;
@@ -83,7 +91,9 @@ struct zk_snapshot_thread {
     bool was_in_use;         /* a file, at the last attempt */
     int64_t full_purge_ms;   /* while a disk stays full: when to repeat the ordinary purge */
     bool has_purge_failed;   /* the last one for space */
+    bool has_repair_failed;  /* the last snapshot for lost files */
     /* both threads */
+    atomic_bool has_waiting_write, is_check_queued, is_log_lost, has_saved_again;
     atomic_int looks; /* requested and not done */
     atomic_int loss;  /* a zk_files_loss_t */
     _Atomic(int64_t) free_bytes, full_in_ms;
@@ -96,14 +106,22 @@ static bool is_repairable(zk_files_loss_t loss)
 
 static void check_files(zk_snapshot_thread_t *thread)
 {
+    const bool has_waiting_write = atomic_load(&thread->has_waiting_write);
+    const bool is_receiving = thread->is_received && thread->file_pool != NULL;
+    bool is_log_lost, was_log_lost;
     zk_files_loss_t loss, before;
     apr_pool_t *scratch;
     zk_note_t note;
     news_t *news;
 
     apr_pool_create_ex(&scratch, thread->pool, zk_pool_abort, NULL);
-    loss = zk_needed_check(thread->store, scratch, &note);
+    loss = (has_waiting_write || is_receiving ? zk_needed_reclaim : zk_needed_check)(thread->store, scratch, &note);
     apr_pool_destroy(scratch);
+    thread->has_repair_failed &= is_repairable(loss);
+    is_log_lost = zk_needed_is_beyond_repair(thread->store) || (has_waiting_write && thread->has_repair_failed);
+    was_log_lost = atomic_exchange(&thread->is_log_lost, is_log_lost);
+    if (is_repairable(loss))
+        atomic_store(&thread->has_saved_again, true);
     before = (zk_files_loss_t)atomic_exchange(&thread->loss, (int)loss);
     if (loss == ZK_FILES_COMPLETE && before != ZK_FILES_COMPLETE)
         zk_info("The data files are complete again");
@@ -111,7 +129,9 @@ static void check_files(zk_snapshot_thread_t *thread)
         zk_error("The data directory %s. " ZK_HEALTH_DETACHED_HELP, note.text);
     if (is_repairable(loss) && !is_repairable(before))
         zk_error("Data files are missing: %s. The server takes a snapshot; do not stop it until then", note.text);
-    if (loss == before)
+    if (is_log_lost && !was_log_lost)
+        zk_error("This server " ZK_HEALTH_LOG_LOST ". " ZK_HEALTH_LOG_LOST_HELP);
+    if (loss == before && is_log_lost == was_log_lost)
         return;
     news = zk_calloc(1, sizeof(*news));
     news->is_wakeup = true;
@@ -154,7 +174,8 @@ static void do_begin(zk_snapshot_thread_t *thread, const snapshot_job_t *job)
     thread->began_ms = plat_monotonic_ms();
     thread->is_received = job->is_received;
     check_files(thread);
-    thread->is_export = job->is_backup && zk_snapshot_thread_loss(thread) == ZK_FILES_DETACHED;
+    thread->is_export = job->is_backup && (zk_snapshot_thread_loss(thread) == ZK_FILES_DETACHED ||
+                                           zk_snapshot_thread_is_log_lost(thread));
     if (thread->is_export) {
         thread->status =
             zk_snapshot_export(&thread->writer, thread->store, job->zxid, thread->file_pool, &thread->note);
@@ -220,6 +241,8 @@ static void do_end(zk_snapshot_thread_t *thread, const snapshot_job_t *job)
     drop_file(thread);
     if (news->report.status == APR_SUCCESS)
         zk_info("Snapshot taken in %" PRId64 " ms", news->report.took_ms);
+    if (!thread->is_export) /* a file that was deleted with the others can be written at the next attempt */
+        thread->has_repair_failed = thread->status != APR_SUCCESS && !APR_STATUS_IS_ENOENT(thread->status);
     check_files(thread);
     news->report.lacks_files = zk_snapshot_thread_loss(thread) != ZK_FILES_COMPLETE;
     zk_worker_reply(&thread->worker, news);
@@ -430,6 +453,10 @@ static void run(void *baton)
         case JOB_LOOK:
             do_look(thread, job);
             break;
+        case JOB_CHECK:
+            atomic_store(&thread->is_check_queued, false);
+            check_files(thread);
+            break;
         }
         zk_free(job);
     }
@@ -563,6 +590,23 @@ void zk_snapshot_thread_space(zk_snapshot_thread_t *thread, int64_t *free_bytes,
 zk_files_loss_t zk_snapshot_thread_loss(zk_snapshot_thread_t *thread)
 {
     return (zk_files_loss_t)atomic_load(&thread->loss);
+}
+
+void zk_snapshot_thread_check_files(zk_snapshot_thread_t *thread, bool has_waiting_write)
+{
+    atomic_store(&thread->has_waiting_write, has_waiting_write);
+    if (!atomic_exchange(&thread->is_check_queued, true))
+        put_job(thread, (snapshot_job_t){.kind = JOB_CHECK});
+}
+
+bool zk_snapshot_thread_is_log_lost(zk_snapshot_thread_t *thread)
+{
+    return atomic_load(&thread->is_log_lost);
+}
+
+bool zk_snapshot_thread_has_saved_again(zk_snapshot_thread_t *thread)
+{
+    return atomic_load(&thread->has_saved_again);
 }
 
 bool zk_snapshot_thread_has_room(const zk_snapshot_thread_t *thread)

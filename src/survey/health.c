@@ -51,6 +51,7 @@ void zk_health_read_srvr(zk_health_member_t *member, const char *text, apr_pool_
     }
     member->version = version != NULL ? apr_pstrmemdup(pool, version, strcspn(version, ", ")) : "";
     member->is_drained = zk_ask_line(text, "Drained: ", pool) != NULL;
+    member->is_log_lost = zk_ask_line(text, ZK_SRVR_LOG_LOST, pool) != NULL;
     member->zxid = read_number(text, "Zxid: ", 16, pool);
     member->connections = read_number(text, "Connections: ", 10, pool);
     member->outstanding = read_number(text, "Outstanding: ", 10, pool);

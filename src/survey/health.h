@@ -35,7 +35,7 @@ typedef struct zk_health_member {
     const char *why; /* a phrase such as "runs, and does not serve" */
     /* With a mode. */
     const char *version;
-    bool is_drained;
+    bool is_drained, is_log_lost;
     int64_t zxid, connections, outstanding, received, latency_max_ms;
     double latency_ms;
 } zk_health_member_t;

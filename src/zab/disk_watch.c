@@ -24,6 +24,7 @@
 
 #include "base/log.h"
 #include "base/mutation.h"
+#include "zab/lost_log.h"
 #include "zab/machine.h"
 
 enum {
@@ -252,7 +253,7 @@ zk_disk_health_t zk_disk_watch_health(const zk_zab_t *zab)
 {
     if (zab->options.is_alone)
         return ZK_DISK_HEALTH_GOOD;
-    if (zab->disk_watch.is_hung || zk_disk_watch_hangs(zab))
+    if (zab->disk_watch.is_hung || zk_disk_watch_hangs(zab) || zk_zab_is_log_blocked(zab))
         return ZK_DISK_HEALTH_HUNG;
     return zab->disk_watch.is_slow ? ZK_DISK_HEALTH_SLOW : ZK_DISK_HEALTH_GOOD;
 }

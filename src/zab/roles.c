@@ -66,6 +66,11 @@ static void withdraw(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
     const zk_zab_history_t *history = &zab->history;
 
+    if (!zab->is_withdrawing && zab->log_state.has_waiting_write) { /* a snapshot must replace the whole lost log */
+        zab->withdraws = false;
+        zab->history.committed = history->logged;
+        return;
+    }
     if (zab->is_withdrawing || history->durable < history->tail)
         return;
     zk_info("Withdrawing %" PRId64 " proposals that were not committed", (int64_t)(history->tail - history->committed));

@@ -8,6 +8,7 @@
 #include "base/mutation.h"
 #include "base/log.h"
 #include "base/status.h"
+#include "zab/lost_log.h"
 #include "zab/machine.h"
 
 enum {
@@ -201,6 +202,7 @@ static void progress(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     if (zab->leaves && zab->history.delivered == zab->history.committed)
         zk_machine_leave(zab, outputs);
     zk_disk_watch_progress(zab, outputs);
+    zk_lost_log_progress(zab, outputs);
     zk_handover_progress(zab, outputs);
     zk_machine_next_role(zab, outputs);
     if (!zk_machine_has_role(zab))
@@ -220,7 +222,7 @@ static void receive_notification(zk_zab_t *zab, const zk_zab_event_t *event,
         return;
     if (zab->shuts_down || zk_handover_hear(zab, event->sid, event->bytes))
         return;
-    if (zab->phase == ZK_ZAB_LEAVING && zk_disk_watch_hangs(zab))
+    if (zab->phase == ZK_ZAB_LEAVING && (zk_disk_watch_hangs(zab) || zk_zab_is_log_blocked(zab)))
         return; /* its answer would name a role that has ended */
     if (zab->phase == ZK_ZAB_ELECTION &&
         zk_reconfig_receive(zab, event->sid, event->bytes, outputs))
@@ -358,6 +360,9 @@ void zk_zab_step(zk_zab_t *zab, const zk_zab_event_t *event, zk_zab_outputs_t *o
         break;
     case ZK_ZAB_WITHDRAWN:
         zk_machine_withdrawn(zab, event->failed);
+        break;
+    case ZK_ZAB_LOG_STATE:
+        zab->log_state = event->log_state;
         break;
     case ZK_ZAB_ORACLE:
         zab->is_granted = event->is_granted && zab->options.has_oracle;

@@ -286,6 +286,9 @@ int zk_cli_run_backup(zk_shell_t *shell, const zk_arguments_t *arguments)
                                  transfer->taken >> 20, transfer->size >> 20);
     }
     exit_code = finish(transfer);
+    if (exit_code == ZK_CLI_OK && code == ZK_CODE_NOT_READ_ONLY)
+        zk_buffer_printf(&shell->err, "warning: this server cannot store writes. In an ensemble, other members may "
+                                      "have later writes, so back them up too\n");
     transfer->is_abandoned = true;
     if (transfer->waiting == 0)
         free_transfer(transfer);

@@ -10,6 +10,7 @@
 
 #include "base/plat.h"
 #include "cli/help.h"
+#include "wire/maintenance.h"
 #include "zkcli/commands.h"
 #include "zkcli/hints.h"
 #include "zkcli/print.h"
@@ -87,6 +88,10 @@ bool zk_shell_connect(zk_shell_t *shell, const char *connect)
         apr_pool_destroy(pool);
         return false;
     }
+    /* A member without a log may be stale, so it is backed up only if it is the one server that was named. */
+    if (shell->options.command.count > 0 && strcmp(shell->options.command.items[0], "backup") == 0 &&
+        strchr(connect, ',') == NULL)
+        zk_client_resume(client, 0, ZK_BACKUP_PASSWORD);
     zk_client_allow_frames(client, ZK_CLI_ANSWER_BYTES_MAX);
     zk_shell_spell_log(shell, client);
     if (shell->client != NULL)

@@ -35,6 +35,7 @@
 
 enum {
     PROBE_MS_MAX = 5000, /* for each step of a probe */
+    OPTIONAL_MS_MAX = 500,
     REPLY_BYTES_MAX = 65536,
     RETRY_MS = 200,
     LOOKUP_MS_MAX = 2000,
@@ -46,7 +47,13 @@ typedef struct port {
     const char *number;
     bool secure;
     const zk_layer_t *layer; /* NULL: none */
+    bool is_optional;        /* a hung server must not delay the command */
 } port_t;
+
+static int32_t step_ms(const port_t *port)
+{
+    return port->is_optional ? OPTIONAL_MS_MAX : PROBE_MS_MAX;
+}
 
 /* Where messages about the search for the port go; NULL for none. */
 typedef struct status_search {
@@ -196,7 +203,7 @@ static apr_status_t connect_to(zk_stream_t *stream, const port_t *port, apr_pool
         rv = zk_lookup_ask_system(&address, "127.0.0.1", (uint16_t)number, pool);
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "no address of host '%s'", port->host);
-    rv = zk_stream_connect_wait(stream, address, port->layer, port->host, PROBE_MS_MAX, pool);
+    rv = zk_stream_connect_wait(stream, address, port->layer, port->host, step_ms(port), pool);
     return rv == APR_SUCCESS ? rv : explain_failure(stream, rv, port, "nothing answers", note);
 }
 
@@ -210,11 +217,11 @@ static char *ask(const port_t *port, apr_pool_t *pool, zk_note_t *note)
 
     if (rv != APR_SUCCESS)
         return NULL;
-    rv = zk_stream_send_wait(&stream, "srvr", 4, PROBE_MS_MAX);
+    rv = zk_stream_send_wait(&stream, "srvr", 4, step_ms(port));
     while (rv == APR_SUCCESS && got < REPLY_BYTES_MAX) {
         size_t size = REPLY_BYTES_MAX - got;
 
-        rv = zk_stream_receive_wait(&stream, reply + got, &size, PROBE_MS_MAX);
+        rv = zk_stream_receive_wait(&stream, reply + got, &size, step_ms(port));
         got += size;
     }
     reply[got] = '\0';
@@ -355,6 +362,22 @@ const char *zk_verb_mode(const zk_instance_t *instance, apr_pool_t *pool)
     return zk_verb_ask_mode(&answers, instance, pool);
 }
 
+void zk_verb_warn_if_saved_again(zk_verbs_t *verbs, const zk_instance_t *instance)
+{
+    const status_search_t quiet = {NULL, NULL};
+    zk_note_t note = {""};
+    const char *reply;
+    port_t port;
+
+    if (instance->data_dir == NULL || !zk_instance_holds_lock(instance->data_dir, verbs->pool) ||
+        !find_port(&quiet, &port, instance))
+        return;
+    port.is_optional = true;
+    reply = port.secure ? zk_status_file_read(instance->data_dir, verbs->pool) : ask(&port, verbs->pool, &note);
+    if (reply != NULL && strstr(reply, "\n" ZK_SRVR_SAVED_AGAIN) != NULL)
+        fputs("warning: " ZK_HEALTH_SAVED_AGAIN ". " ZK_HEALTH_SAVED_AGAIN_HELP "\n", verbs->err);
+}
+
 /* ---- the verbs ---- */
 
 static void explain(zk_verbs_t *verbs, const zk_instance_t *instance, const zk_note_t *note)
@@ -473,6 +496,8 @@ int zk_verb_status(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
         if (response.text != NULL && is_from_rival(words, instance, &port, scratch, &note))
             response.text = NULL;
         /* The exit code stays 0, because a watchdog's restart could lose the only copy of the data. */
+        if (response.text != NULL && strstr(response.text, "\n" ZK_SRVR_LOG_LOST) != NULL)
+            fputs("warning: the server " ZK_HEALTH_LOG_LOST ". " ZK_HEALTH_LOG_LOST_HELP "\n", verbs->err);
         if (response.text != NULL && strstr(response.text, "\n" ZK_SRVR_DETACHED) != NULL)
             fputs("warning: " ZK_HEALTH_DETACHED ". " ZK_HEALTH_DETACHED_HELP "\n", verbs->err);
         mode = response.text != NULL ? mode_line(response.text, instance, &note) : NULL;
@@ -534,6 +559,8 @@ static int probe(zk_verbs_t *verbs, const zk_instance_t *instance, bool must_ser
         return finish_probe(verbs, what, true, &port, "responding to TLS handshakes");
     if (reply == NULL)
         return finish_probe(verbs, what, false, NULL, note.text);
+    if (must_serve && strstr(reply, "\n" ZK_SRVR_LOG_LOST) != NULL)
+        return finish_probe(verbs, what, false, NULL, "it " ZK_HEALTH_LOG_LOST);
     if (must_serve && strstr(reply, "\nDrained: ") != NULL)
         return finish_probe(verbs, what, false, NULL, "drained");
     if (must_serve && strstr(reply, "\nLease: none") != NULL)

@@ -282,6 +282,8 @@ static int run_verb(zk_verbs_t *verbs, const zk_verb_t *verb, zk_verb_arguments_
     if ((verb->flags & ZK_VERB_NEEDS_DATA) != 0 && !has_data(verbs, instance))
         return ZK_VERB_FAILED;
     if (verb->run == zk_verb_start || verb->run == zk_verb_stop || verb->of_service == zk_verb_restart) {
+        if (verb->run != zk_verb_start)
+            zk_verb_warn_if_saved_again(verbs, instance);
         if (packaged == NULL && words->service == NULL)
             packaged = zk_package_unit_of(words, instance);
         if (packaged != NULL)

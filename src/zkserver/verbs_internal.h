@@ -69,6 +69,9 @@ const char *zk_verb_mode(const zk_instance_t *instance, apr_pool_t *pool);
 /* The same, and whether the server *ANSWERS at all. */
 const char *zk_verb_ask_mode(bool *answers, const zk_instance_t *instance, apr_pool_t *pool);
 
+/* Before a stop: warn if the server has replaced deleted data files, because the operator may expect a reset. */
+void zk_verb_warn_if_saved_again(zk_verbs_t *verbs, const zk_instance_t *instance);
+
 /* As zk_verb_stop, before the data is deleted: a server with other data on the same client port is no failure. */
 zk_verb_fn_t zk_verb_stop_owner;
 

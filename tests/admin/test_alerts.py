@@ -3,6 +3,7 @@
 import contextlib
 import json
 import re
+import shutil
 import struct
 import sysconfig
 import zlib
@@ -146,6 +147,17 @@ def another_program_fills_the_disk(build):
     wait_for(lambda: web.ask(server, '/api/v1/overview').json['server']['disk_free_bytes'] > 0, 'the first sample')
     (volume / 'filler').write_bytes(bytes(20 << 20))
     advance(clock, 70)
+    yield server
+
+
+@trigger('LogLost', 'critical', 'its transaction log is gone')
+def the_data_directory_is_deleted(build):
+    server = standalone(build)
+    Client(server.start()).create('/a')
+    with server.paused():
+        shutil.rmtree(server.data_dir + '/version-2')
+    wait_for(lambda: '\npaddock_log_lost 1\n' in web.ask(server, '/metrics').text, 'the metric')
+    assert web.ask(server, '/readyz').status == 503
     yield server
 
 

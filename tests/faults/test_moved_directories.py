@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from harness.client import Client
-from harness.data_files import logs, snapshots
+from harness.data_files import logs, snapshots, wait_until_logged
 from harness.ensemble import Ensemble
 from harness.processes import run
 from harness.server import Server
@@ -94,7 +94,11 @@ def test_a_backup_that_is_put_in_place_stays_unchanged(ours, removed, split):
             shutil.copytree(copy, directory, dirs_exist_ok=True)
     server.wait_for_log('The data directory')
     before = listing(server)
-    write_past_a_snapshot(server)
+    wait_for(lambda: 'Transaction log: lost' in server.word('srvr'), 'the loss in srvr')
+    with pytest.raises(ConnectionError):
+        Client(server).create('/rejected')
+    for _ in range(10):  # past a snapshot
+        Client(server).end_session()
     server.stop()
     assert listing(server) == before
     assert names(server.start()) == {'old'}
@@ -128,24 +132,24 @@ def recreate(directory):
 
 
 @pytest.mark.parametrize('remove, has_open_log', [(empty, True), (empty, False), (recreate, True)])
-@pytest.mark.parametrize('split, limit', [(False, {'snapCount': '40'}), (True, {'snapSizeLimitInKb': '2'})])
-def test_an_emptied_directory_is_used_again_for_the_next_regular_snapshot(ours, split, limit, remove, has_open_log):
-    server = started_with_data(Server(ours, limit, split=split), has_open_log)
+@pytest.mark.parametrize('split', [False, True])
+def test_an_emptied_directory_is_used_again_for_the_next_write(ours, split, remove, has_open_log):
+    server = started_with_data(Server(ours, split=split), has_open_log)
     with server.paused():
         remove(directories(server)[0])
     server.wait_for_log('The data directory')
-    written = write_past_a_snapshot(server)
-    server.wait_for_log('The data files are complete again')
     Client(server).create('/later')
     server.kill()
-    assert names(server.start()) == written | {'old', 'later'}
+    assert names(server.start()) == {'old', 'later'}
 
 
 def test_a_reset_is_not_undone_however_late_the_restart_is(ours):
-    server = started_with_data(Server(ours))
+    server = started_with_data(Server(ours, {'snapCount': '10'}))
     with server.paused():
         empty(directories(server)[0])
         os.utime(directories(server)[0], (1, 1))
+    for _ in range(10):
+        Client(server).end_session()
     assert names(server.restart()) == set()
 
 
@@ -160,6 +164,7 @@ def test_a_member_without_its_directory_is_reported_and_stores_no_epoch(ours):
     ensemble = Ensemble([ours] * 3).start(leader=3)
     one, two, three = ensemble
     Client(one).create('/a')
+    wait_until_logged(ensemble)
     with one.paused():
         shutil.rmtree(directories(one)[0])
     one.wait_for_log('The data directory')
@@ -176,6 +181,7 @@ def test_a_member_without_its_directory_is_reported_and_stores_no_epoch(ours):
 def test_a_rolling_restart_saves_an_ensemble_that_has_lost_all_directories(ours, remove):
     ensemble = Ensemble([ours] * 3).start(leader=3)
     Client(ensemble[3]).create('/a')
+    wait_until_logged(ensemble)
     for member in ensemble:
         with member.paused():
             remove(directories(member)[0])
@@ -183,22 +189,21 @@ def test_a_rolling_restart_saves_an_ensemble_that_has_lost_all_directories(ours,
         ensemble[sid].kill()
         leader = ensemble.settle().leader()
         if remove is not empty:  # or the next leader could send a snapshot, which needs a directory
-            Client(leader).set('/a', b'x')
+            Client(leader).end_session()
         ensemble[sid].start()
         assert all('a' in names(member) for member in ensemble)
     assert [names(member) for member in ensemble.settle()] == [{'a'}] * 3
 
 
-def test_emptied_members_store_their_tree_after_an_election(ours):
+def test_emptied_members_store_their_tree_for_a_write_after_an_election(ours):
     ensemble = Ensemble([ours] * 3).start(leader=3)
     Client(ensemble[3]).create('/a')
+    wait_until_logged(ensemble)
     for member in ensemble:
         with member.paused():
             empty(directories(member)[0])
     ensemble[3].kill()
     Client(ensemble.settle().leader()).create('/b')
-    for member in ensemble.up():
-        member.wait_for_log('The data files are complete again')
     ensemble.kill_all()
     assert names(ensemble.start()[3]) == {'a', 'b'}
 

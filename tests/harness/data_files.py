@@ -3,6 +3,7 @@
 from pathlib import Path
 
 from harness import wire as w
+from harness.client import Client
 from harness.waiting import wait_for
 
 
@@ -39,3 +40,11 @@ def write_until(client, condition, what, count=1):
     snapshot: a server leaves one out while it writes another."""
     __tracebackhide__ = True
     return wait_for(lambda: condition() or write_many(client, count), what)
+
+
+def wait_until_logged(ensemble):
+    """Waits until every member has finished storing the earlier writes, which a record in a later group proves."""
+    for _ in range(2):
+        session = Client(ensemble.leader()).connected.session.to_bytes(8, 'big', signed=True)
+        for member in ensemble:
+            wait_for(lambda: any(session in log.read_bytes() for log in logs(member)), 'a record in each log')

@@ -1,0 +1,45 @@
+/* data_files.c -- replaces data files that another program has removed, and tells the replica if that is impossible.
+ *
+ *   disk thread        finds that the log is gone, and withholds the report of a client's write (disk_thread.c)
+ *   snapshot thread    decides whether the directory may be repaired (store/needed.c)
+ *   main thread        requests the snapshot; the disk thread then writes the waiting records again */
+#include "server/server_internal.h"
+
+#include "server/restore.h"
+#include "zab/lost_log.h"
+
+enum { REPAIR_MS = 1000, WAITING_CHECK_MS = 50 };
+
+/* Records that were logged in a lost file but not applied when the snapshot began need a second snapshot. */
+static void repair(zk_server_t *server, bool has_waiting_write)
+{
+    zk_files_loss_t loss = zk_snapshot_thread_loss(server->snapshots);
+
+    if (loss == ZK_FILES_COMPLETE || loss == ZK_FILES_DETACHED || server->mono_ms < server->next_repair_ms)
+        return;
+    server->next_repair_ms = server->mono_ms + REPAIR_MS;
+    if (loss == ZK_FILES_LOST_OPEN_LOG && !has_waiting_write)
+        zk_disk_thread_roll(server->disk);
+    if (zk_replica_saving(server->replica).is_in_progress)
+        return;
+    zk_replica_need_snapshot(server->replica);
+    server->next_tick_ms = server->mono_ms;
+}
+
+void zk_server_watch_files(zk_server_t *server)
+{
+    const zk_log_state_t before = zk_zab_log_state(zk_replica_zab(server->replica));
+    const zk_log_state_t now = {.is_lost = zk_snapshot_thread_is_log_lost(server->snapshots),
+                                .has_waiting_write = zk_disk_thread_awaits_files(server->disk)};
+
+    if (zk_restore_is_freezing(server))
+        return;
+    if (now.has_waiting_write != before.has_waiting_write ||
+        (now.has_waiting_write && !now.is_lost && server->mono_ms >= server->next_files_check_ms)) {
+        server->next_files_check_ms = server->mono_ms + WAITING_CHECK_MS;
+        zk_snapshot_thread_check_files(server->snapshots, now.has_waiting_write);
+    }
+    if (now.is_lost != before.is_lost || now.has_waiting_write != before.has_waiting_write)
+        zk_server_step(server, &(zk_event_t){.type = ZK_EVENT_LOG_STATE, .log_state = now});
+    repair(server, now.has_waiting_write);
+}

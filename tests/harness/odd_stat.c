@@ -1,0 +1,36 @@
+/* odd_stat.c -- a preloaded library that imitates file systems whose inode numbers or link counts mean nothing.
+ *
+ * ZK_ODD_STAT lists what is wrong: with "inodes" each query gets a new number, and with "links" the count is 0. */
+#ifndef _GNU_SOURCE
+#define _GNU_SOURCE
+#endif
+#include <fcntl.h>
+#include <stdatomic.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+static int query(int dir, const char *path, struct stat *info, int flags)
+{
+    static atomic_uint count;
+    const char *oddities = getenv("ZK_ODD_STAT");
+    int result = fstatat(dir, path, info, flags);
+
+    if (result != 0 || oddities == NULL)
+        return result;
+    if (strstr(oddities, "inodes") != NULL)
+        info->st_ino = 1000 + atomic_fetch_add(&count, 1);
+    if (strstr(oddities, "links") != NULL)
+        info->st_nlink = 0;
+    return 0;
+}
+
+int stat(const char *path, struct stat *info)
+{
+    return query(AT_FDCWD, path, info, 0);
+}
+
+int fstat(int fd, struct stat *info)
+{
+    return query(fd, "", info, AT_EMPTY_PATH);
+}
