@@ -3,8 +3,11 @@
  * The library is called directly, because Cyrus SASL has one key table for the whole process, and leaves out the realm
  * of some names. */
 #include <errno.h>
+#include <pthread.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <unistd.h>
 #include <apr_strings.h>
 #include <gssapi/gssapi_ext.h>
@@ -73,22 +76,48 @@ static bool is_cache_configured(void)
     return is_configured;
 }
 
-/* Does the replay cache belong in DIR, which the server may not have created yet?  The library's default is the last
- * resort: it has a predictable name in a shared directory, where another account can create it first. */
-static bool keeps_cache_in(const char *dir)
+/* The library opens its cache by name.  All acceptors share this file, so a reload forgets no authenticator. */
+static char memory_path[32];
+
+static void create_memory_file(void)
 {
-    return dir != NULL && (access(dir, W_OK | X_OK) == 0 || errno == ENOENT) && !is_cache_configured();
+#ifdef MFD_CLOEXEC
+    int descriptor = memfd_create("kerberos-replay-cache", MFD_CLOEXEC);
+
+    if (descriptor >= 0)
+        snprintf(memory_path, sizeof(memory_path), "/proc/self/fd/%d", descriptor);
+#endif
+}
+
+/* The path of the replay cache, or NULL to let the library choose.  Its default is the last resort: it has a
+ * predictable name in a shared directory, where another account can create it first. */
+static const char *choose_cache(zk_sasl_acceptor_t *acceptor)
+{
+    static pthread_once_t once = PTHREAD_ONCE_INIT;
+    const char *dir = acceptor->cache_dir; /* the server may not have created it yet */
+
+    if (is_cache_configured())
+        return NULL;
+    (void)pthread_once(&once, create_memory_file);
+    if (access(memory_path, R_OK | W_OK) == 0)
+        return memory_path;
+    /* One for each account, because a run as root may leave its own. */
+    if (dir != NULL && (access(dir, W_OK | X_OK) == 0 || errno == ENOENT))
+        acceptor->cache_path = apr_psprintf(acceptor->pool, "%s/kerberos-%lu.rcache", dir, (unsigned long)geteuid());
+    return acceptor->cache_path;
 }
 
 /* Tell the library in STORE, which has room for both, where our key and that cache are. */
-static void name_files(gss_key_value_set_desc *store, const zk_sasl_acceptor_t *acceptor)
+static void name_files(gss_key_value_set_desc *store, zk_sasl_acceptor_t *acceptor)
 {
+    const char *cache = choose_cache(acceptor);
+
     if (acceptor->credentials->key_table != NULL)
         store->elements[store->count++] =
             (gss_key_value_element_desc){"keytab", acceptor->credentials->key_table};
-    if (acceptor->cache_path != NULL)
+    if (cache != NULL)
         store->elements[store->count++] =
-            (gss_key_value_element_desc){"rcache", apr_pstrcat(acceptor->pool, "file2:", acceptor->cache_path, NULL)};
+            (gss_key_value_element_desc){"rcache", apr_pstrcat(acceptor->pool, "file2:", cache, NULL)};
 }
 
 /* Find the key of our principal; "*" or none means any key of the table. */
@@ -105,9 +134,6 @@ apr_status_t zk_gssapi_prepare(zk_sasl_acceptor_t *acceptor, zk_note_t *note)
     OM_uint32 minor = 0;
     OM_uint32 ignored;
 
-    if (keeps_cache_in(acceptor->cache_dir)) /* one for each account, because a run as root may leave its own */
-        acceptor->cache_path =
-            apr_psprintf(acceptor->pool, "%s/kerberos-%lu.rcache", acceptor->cache_dir, (unsigned long)geteuid());
     name_files(&store, acceptor);
     if (principal != NULL && strcmp(principal, "*") != 0) {
         gss_buffer_desc text = {strlen(principal), apr_pstrdup(acceptor->pool, principal)};

@@ -287,7 +287,7 @@ def test_kerberos_needs_no_temporary_files(ours, realm, ticket):
 
 
 @pytest.mark.parametrize('setting', [None, 'KRB5RCACHEDIR', 'default_rcache_name'])
-def test_the_replay_cache_is_in_the_data_directory_unless_configured(ours, realm, ticket, folder, setting):
+def test_the_replay_cache_is_in_memory_unless_configured(ours, realm, ticket, folder, setting):
     shared, chosen, config = (Path(folder, name) for name in ('shared', 'chosen', 'krb5.conf'))
     (shared / f'krb5_{os.geteuid()}.rcache2').mkdir(parents=True)  # unusable, like the file of another account
     chosen.mkdir()
@@ -295,10 +295,10 @@ def test_the_replay_cache_is_in_the_data_directory_unless_configured(ours, realm
     config.write_text(Path(realm.config).read_text().replace('[libdefaults]', '[libdefaults]' + line))
     server = serve(ours, realm.users, props={'java.security.krb5.conf': str(config)},
                    env={'TMPDIR': str(shared), 'KRB5RCACHEDIR': str(chosen) if setting == 'KRB5RCACHEDIR' else None})
+    moved = Path(server.data_dir).rename(Path(server.home, 'moved'))
     token = ticket('alice').step()
     assert [send_token(Client(server), 1, token)[0] for _ in range(2)] == [w.OK, w.AUTH_FAILED]
-    sizes = [file.stat().st_size for file in Path(server.data_dir).glob(f'kerberos-{os.geteuid()}.rcache')]
-    assert sizes == ([1 << 20] if setting is None else [])
+    assert list(moved.glob('*.rcache')) == []
     assert any(chosen.iterdir()) == (setting is not None)
 
 
