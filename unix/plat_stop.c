@@ -11,6 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/log.h"
 #include "base/status.h"
 
 /* A signal handler gets no argument of ours, so this state is global. */
@@ -44,6 +45,9 @@ static void *stop_thread(void *unused)
         got = read(stop.pipe[0], &byte, 1);
         if (got == 1 && byte == SIGHUP)
             plat_reload_raise();
+        else if (got == 1 && (byte == SIGQUIT || byte == SIGUSR2))
+            zk_info("Ignoring %s: this server is not a JVM, and has no thread dump",
+                    byte == SIGQUIT ? "SIGQUIT" : "SIGUSR2");
         else if (got == 1)
             stop.fn(stop.baton, byte == SIGINT ? "SIGINT" : "SIGTERM");
         else if (got == 0 || errno != EINTR)
@@ -79,6 +83,11 @@ static apr_status_t stop_start(void)
     sigaction(SIGTERM, &action, NULL);
     sigaction(SIGINT, &action, NULL);
     sigaction(SIGHUP, &action, NULL);
+    /* A JVM handles these signals itself, and tools such as jstack send SIGQUIT. */
+    sigaction(SIGQUIT, &action, NULL);
+    sigaction(SIGUSR2, &action, NULL);
+    action.sa_handler = SIG_IGN; /* the write fails instead, which the caller reports */
+    sigaction(SIGXFSZ, &action, NULL);
     return APR_SUCCESS;
 }
 
