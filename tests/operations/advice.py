@@ -1,11 +1,10 @@
 """advice.py -- does what the messages of a server without service tell the operator to do."""
 
 import re
-import shutil
 from pathlib import Path
 
 from harness.data_files import zxid_of
-from harness.processes import run
+from harness.waiting import wait_for
 from operations.ledger import Data, Finding
 
 
@@ -14,15 +13,20 @@ def _discard(operator, machine):
     operator.empty([machine], 'both', 'directory')
 
 
+def _install(operator, kept, *sources):
+    """Gives all servers the Data KEPT, which zktool must find in SOURCES."""
+    target, is_ensemble = operator.new_path(), len(operator.machines) > 1
+    operator.run(operator.build.tool, 'recover', '--to', target, *['--ids', '1,2,3'] * is_ensemble, *sources)
+    for machine in operator.machines:
+        machine.shell.delete_tree(Path(machine.data_dir))
+        (target / str(machine.sid) if is_ensemble else target).rename(machine.data_dir)
+        operator.replace(machine, Data(set(kept.certain), set(kept.possible)))
+
+
 def _recover(operator, source):
     """Makes the data of SOURCE that of all members."""
     operator.stop(operator.machines)
-    target, kept = operator.new_path(), source.data
-    run(operator.build.tool, 'recover', '--to', target, '--ids', '1,2,3', '--use', source.config_path, source.config_path)
-    for machine in operator.machines:
-        shutil.rmtree(machine.data_dir)
-        (target / str(machine.sid)).rename(machine.data_dir)
-        operator.replace(machine, Data(set(kept.certain), set(kept.possible)))
+    _install(operator, source.data, '--use', source.config_path, source.config_path)
 
 
 def _choose_history(operator, machine):
@@ -31,7 +35,7 @@ def _choose_history(operator, machine):
                                     for other in operator.machines):
         return False
     machine.check_unchanged()
-    status = run(operator.build.server, 'status', machine.config_path, code=None, merged=True).stdout
+    status = operator.run(operator.build.server, 'status', machine.config_path, code=None).stdout
     if 'zktool recover --to' not in status or 'move version-2 out of' not in status:
         return False
     operator.random.choice([_discard, _recover])(operator, machine)
@@ -104,3 +108,41 @@ def follow(operator, machine):
         _give_a_vote(operator)
         return 'no member has a vote'
     return None
+
+
+def _back_up(operator, machine):
+    backup = operator.new_path().with_suffix('.gz')
+    wait_for(lambda: "First run 'zkcli -server HOST:PORT backup FILE'" in machine.output(), f'advice from {machine}',
+             operator.timeout)
+    wait_for(lambda: operator.run(operator.build.cli, '-server', machine.address, 'backup', backup, code=None).returncode == 0,
+             f'a backup of {machine}', operator.timeout)
+    return backup
+
+
+def _move_back(machine):
+    with machine.frozen():
+        for link, original in machine.originals.items():
+            link.unlink()
+            original.rename(link)
+
+
+def rescue(operator):
+    """Follows the numbered steps of "Moved, deleted or replaced data directory" in docs/operations.md."""
+    damaged = [machine for machine in operator.machines if machine.alive() and machine.may_stop()]
+    if not damaged:
+        return
+    backups = [_back_up(operator, machine) for machine in damaged]
+    if all(machine.originals for machine in damaged):
+        for machine in damaged:
+            _move_back(machine)
+        operator.start(operator.machines)
+        wait_for(lambda: all(machine.role() for machine in operator.machines) and not operator.write_to(operator.machines),
+                 'the servers to continue by themselves', operator.timeout, OSError)
+    elif operator.must_acknowledge(operator.machines):
+        operator.restart(damaged)
+    else:
+        possible = operator.possible().union(*(machine.opened.possible for machine in damaged))
+        operator.stop(operator.machines)
+        remaining = [machine.cfg[key] for machine in operator.machines for key in machine.keys()
+                     if machine.directory(key).exists()]
+        _install(operator, Data(operator.ledger.acknowledged, possible), *backups, *remaining)

@@ -2,7 +2,6 @@
 
 import contextlib
 import re
-import shutil
 import signal
 from pathlib import Path
 
@@ -11,10 +10,15 @@ from harness.data_files import files_in, zxid_of
 from harness.ensemble import Member
 from harness.server import four_letter
 from harness.waiting import wait_for
+from operations import shells
 from operations.ledger import Data, Finding
 
 PARTS = {'data': ['dataDir'], 'log': ['dataLogDir'], 'both': ['dataDir', 'dataLogDir']}
 LOCK_FILES = ('paddock.lock', 'paddock.owner')  # a server takes the lock before it reads its data
+LOG_IS_GONE = 'its transaction log is gone'
+
+# What can happen to a directory of a running server. These are the rows of the table in docs/operations.md.
+MOVED, EMPTIED, LOST = 'moved', 'emptied', 'lost'
 
 
 def writes_of(content):
@@ -32,6 +36,7 @@ def is_data_file(file):
 class Machine(Member):
     def __init__(self, *arguments):
         super().__init__(*arguments)
+        self.shell = shells.Windows() if self.is_windows else shells.Unix()
         self.data = Data()        # what the next start finds
         self.opened = self.data   # what the process has opened
         self.unmounted = None     # the Data of a volume that is not mounted
@@ -40,9 +45,10 @@ class Machine(Member):
         self.saved = None         # a directory with copies by setting, and its Data
         self.deleted = {}         # the content of the files that cleanup jobs have deleted, by name
         self.is_alone = False
-        self.is_displaced = False  # a directory was taken from the process
-        self.is_emptied = False    # and that directory is still there, without data
-        self.displaced_at = None  # the size of its log and its zxid at that time
+        self.changes = set()      # of the directories that the process has opened
+        self.is_restored = False  # the last change has put other data there
+        self.originals = {}       # by link: the directory that the process has opened, if it was copied and kept
+        self.stored, self.stored_at = set(), 0  # the writes that the process has finished storing; the size of its log then
         self.at_launch = None     # the files, unless the operator has changed them since
         self.log_offset = 0
 
@@ -70,8 +76,9 @@ class Machine(Member):
 
     def boot(self, is_alone):
         """Starts the process as a container image does, which creates the directories and myid."""
-        self.is_alone, self.is_displaced, self.opened, self.unrepaired = is_alone, False, self.data, None
-        self.is_emptied = False
+        self.is_alone, self.opened, self.unrepaired = is_alone, self.data, None
+        self.changes, self.is_restored, self.originals = set(), False, {}
+        self.stored, self.stored_at = set(self.data.certain), self.log_size()
         self.write_config()
         Path(self.data_dir, 'myid').write_text(f'{self.sid}\n')
         self.at_launch, self.log_offset = self.contents(), self.log_size()
@@ -86,6 +93,11 @@ class Machine(Member):
         except OSError:
             return ''
 
+    def role(self):
+        """A member without a log is read-only, but admits only backups."""
+        role = super().role()
+        return None if role == 'read-only' else role
+
     @contextlib.contextmanager
     def frozen(self):
         """Suspends the process, so that a step has the same effect however long it takes."""
@@ -96,22 +108,29 @@ class Machine(Member):
         if self.alive():
             self.resume()
 
-    def zxid(self):
-        found = re.search(r'Zxid: (0x\w+)', self.srvr())
-        return int(found[1], 16) if found else None
+    def displace(self, change):
+        self.changes.add(change)
+        self.at_launch, self.is_restored = None, False
 
-    def displace(self):
-        if not self.is_displaced and self.alive():
-            self.displaced_at = self.log_size(), self.zxid()
-        self.is_displaced, self.at_launch = True, None
+    def may_stop(self):
+        """Does the manual allow the process to stop acknowledging writes?"""
+        return LOST in self.changes or MOVED in self.changes and (EMPTIED in self.changes or self.unrepaired is not None)
+
+    def has_stopped(self):
+        return LOG_IS_GONE in self.output()
+
+    def is_willing(self):
+        """Can the process be expected to serve as soon as it has a quorum?"""
+        return self.alive() and not re.search('Refusal: |Mode: read-only', self.srvr())
+
+    def check_running(self):
+        if not self.may_stop() and self.has_stopped():
+            raise Finding(f'{self} has stopped acknowledging without a reason')
 
     def allow_snapshot(self):
-        """Like ZooKeeper, a server writes into an emptied directory after an election or snapCount/2 transactions."""
-        if not (self.is_emptied and self.displaced_at):
-            return
-        (offset, before), now = self.displaced_at, self.zxid()
-        has_elected = not self.is_alone and (before is None or 'ELECTION TOOK' in self.log_since(offset))
-        if has_elected or before is not None and (now or 0) - before > int(self.cfg.get('snapCount', 100000)) // 2:
+        """A server saves its tree in an emptied directory only for a client's write or a leader's snapshot."""
+        if EMPTIED in self.changes and not self.is_restored and (
+                self.opened.possible - self.stored or 'Getting a snapshot' in self.log_since(self.stored_at)):
             self.data.possible |= self.opened.possible
 
     def remove(self, part, what):
@@ -119,10 +138,9 @@ class Machine(Member):
             self.deleted.clear()
         for directory in map(self.directory, self.keys(part)):
             if what in ('parent', 'directory'):
-                shutil.rmtree(directory.parent if what == 'parent' else directory, ignore_errors=True)
-            for file in list(directory.glob('*')):
-                if what == 'files' or is_data_file(file):
-                    file.unlink()
+                self.shell.delete_tree(directory.parent if what == 'parent' else directory)
+            else:
+                self.shell.delete([file for file in directory.glob('*') if what == 'files' or is_data_file(file)])
 
     def remainder(self, deleted):
         """The writes that a start certainly finds without the files DELETED; None if it needs none of those files."""
@@ -135,10 +153,34 @@ class Machine(Member):
             return None
         return set() if needed - deleted else writes_in(snapshot)
 
+    def on_disk(self):
+        """The bytes of all logs and snapshots that a start finds, with or without the volumes that are not mounted."""
+        places = [*map(self.directory, self.keys()), *(volume / 'version-2' for volume in self.volumes.values())]
+        return b''.join(wait_for(
+            lambda: [b'', *(file.read_bytes() for place in places for file in place.glob('*') if is_data_file(file))],
+            f'the files of {self}', ignore=FileNotFoundError))
+
     def has_stored(self, names):
         """A member can serve a write before its own log has it."""
-        places = [*map(self.directory, self.keys()), *(volume / 'version-2' for volume in self.volumes.values())]
-        return names <= writes_in(file for place in places for file in place.glob('*') if is_data_file(file))
+        return names <= writes_of(self.on_disk())
+
+    def destination(self):
+        """The Data that receives what the process stores."""
+        return self.unmounted if self.opened is self.unmounted else self.data
+
+    def record_stored(self, names):
+        """The process has acknowledged a write, so its files must be complete again, and have all NAMES."""
+        if self.is_restored and self.opened is not self.unmounted:
+            raise Finding(f'{self} has written into a restored directory')
+        if lacking := names - writes_of(self.on_disk()):
+            raise Finding(f'{self} has not saved its tree again: ' + ' '.join(sorted(lacking)))
+        if self.opened is not self.unmounted:
+            self.data = self.opened
+        self.opened.certain, self.stored, self.stored_at = set(names), set(names), self.log_size()
+        self.opened.is_rolled_back &= self.is_alone
+        if not self.may_stop():
+            self.changes.discard(EMPTIED)
+            self.unrepaired = None
 
     def check_unchanged(self):
         """For a server that refuses. One that runs may have stored epochs, or have had another leader before."""

@@ -48,6 +48,19 @@ class _Drawing:
     def move(self, ids):
         return self.around(ids, f'move {ids} {self.part()} {self.pick("parent", "directory")}')
 
+    def relocation(self, ids):
+        return f'relocate {ids} {self.part()} {self.pick("rename", "copy", "copy", "keep")}'
+
+    def relocate(self, ids):
+        return self.around(ids, self.relocation(ids))
+
+    def accident(self, ids):
+        """Running servers lose their directories, and the operator wants to keep the data."""
+        loss = self.pick(self.relocation(ids), f'empty {ids} {self.part()} {self.removal()}')
+        spared = [sid for sid in self.all if sid not in ids]
+        return [*self.maybe(f'restart {ids}'), *self.maybe(*map(self.down, spared[:1])), *self.maybe('write'), loss,
+                *self.maybe('wait'), 'rescue']
+
     def restore(self, ids):
         source = self.pick('own', self.pick(*self.all))
         return [*self.maybe(f'save {self.all}'), 'write', *self.around(
@@ -78,7 +91,9 @@ class _Drawing:
                 f'alone {self.pick(self.some(), self.all)}', self.pick('read', 'read', 'write')]
 
     def round(self):
-        procedures = [self.empty, self.hide, self.move, self.restore, self.clean]
+        if self.random.random() < 0.2:
+            return [*self.accident(self.some()), 'settle']
+        procedures = [self.empty, self.hide, self.move, self.relocate, self.restore, self.clean]
         if len(self.all) > 1:
             procedures += [self.copy, self.alone, self.alone, self.rebuild]
         steps = [step for _ in range(self.pick(1, 1, 2)) for step in self.pick(*procedures)(self.some())]
@@ -86,6 +101,8 @@ class _Drawing:
             one = self.pick(*self.all)
             steps.insert(self.random.randint(0, len(steps)),
                          self.pick('write', 'read', self.down(one), f'start {one}', f'restart {self.some()}'))
+        if self.random.random() < 0.25:  # clients never pause
+            steps = [each for step in steps if step != 'write' for each in (step, 'write')]
         return [*steps, 'settle']
 
     def plan(self):

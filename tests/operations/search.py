@@ -12,6 +12,7 @@ from pathlib import Path
 from harness import cleanup, network, options, releases
 from harness.server import Server
 from harness.waiting import PATIENCE
+from harness.wine import Wine
 from operations import plans
 from operations.steps import Operator
 
@@ -42,9 +43,12 @@ def compare(plan, rounds, build):
 
 def examine(name, plan, arguments):
     """Returns NAME, the outcome of PLAN, and lines that explain it."""
-    build, kept = options.Build(arguments.build), arguments.logs / str(name)
+    build, kept = arguments.build, arguments.logs / str(name)
+    plan = 'smb ' * arguments.smb + plan
     try:
         with cleanup.scope():
+            if build.is_windows:
+                Wine()
             operator = Operator(plan, build, timeout=arguments.timeout)
             try:
                 operator.play()
@@ -52,7 +56,7 @@ def examine(name, plan, arguments):
                 for machine in operator.machines:
                     machine.kill()
                 shutil.rmtree(kept, ignore_errors=True)
-                shutil.copytree(operator.home, kept)
+                shutil.copytree(operator.home, kept, symlinks=True)
     except (AssertionError, OSError) as error:
         done = len(operator.times)
         return name, 'FAILED', [f'step {done}: {error}', ';'.join(plan.split(';')[:done + 1])]
@@ -69,6 +73,7 @@ def parse_arguments():
     parser.add_argument('--plan', action='append', default=[], help='play these steps, in the form that a failure prints')
     parser.add_argument('--minutes', type=float, help='continue with the seeds after the last SEED for this time')
     parser.add_argument('--zookeeper', action='store_true', help='list where ZooKeeper serves all writes and Paddock does not')
+    parser.add_argument('--smb', action='store_true', help='imitate SMB volumes')
     parser.add_argument('--jobs', type=int, default=1, help='plans at a time')
     parser.add_argument('--timeout', type=int, default=PATIENCE, help='seconds to wait for service or advice')
     parser.add_argument('--build', default=options.ROOT + '/build-test/native', help='the directory that contains bin')
@@ -76,8 +81,10 @@ def parse_arguments():
     arguments = parser.parse_args()
     if not arguments.seeds and (arguments.minutes or not arguments.plan):
         parser.error('a SEED is required')
-    if not options.Build(arguments.build).exists():
-        parser.error(f'there is no bin/zkserver in {arguments.build}')
+    is_windows = Path(arguments.build, 'bin/zkserver.exe').exists()
+    arguments.build = options.Build(arguments.build, 'windows' if is_windows else 'native')
+    if not arguments.build.exists():
+        parser.error(f'there is no bin/zkserver in {arguments.build.folder}')
     return arguments
 
 

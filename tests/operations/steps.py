@@ -1,28 +1,28 @@
 """steps.py -- performs the steps of a plan on real servers, and checks the result.
 
-No verdict depends on speed. A step that finds no service does nothing, and only `settle` insists on service."""
+No verdict depends on speed. A step that finds no service does nothing, and `settle` insists on service."""
 
 import contextlib
 import copy
 import itertools
 import os
 import random
-import shutil
 import time
 from pathlib import Path
 from typing import NamedTuple
 
-from harness import trees
+from harness import mounts, trees
 from harness.client import Client
 from harness.ensemble import Ensemble
-from harness.processes import run
-from harness.server import JAVA
+from harness.processes import environment, run
+from harness.server import JAVA, command_of
 from harness.waiting import PATIENCE, let_pass, wait_for
 from operations import advice
 from operations.ledger import Data, Finding, Ledger
-from operations.machine import Machine, is_data_file
+from operations.machine import EMPTIED, LOST, MOVED, Machine, is_data_file
 
 ADVICE_MAX = 8  # in one round
+OPTIONAL_WRITE_SECONDS = 2  # for a write that need not be acknowledged
 MONTH = 30 * 24 * 3600
 
 
@@ -49,7 +49,9 @@ class Operator:
             'tickTime': '500' if is_java else '200', 'autopurge.purgeInterval': '0',
             **dict(word.split('=') for word in layout if '=' in word)})
         self.home, self.machines = Path(ensemble.home), list(ensemble)
+        self.env = mounts.smb() if 'smb' in layout else {}
         for machine in self.machines:
+            machine.env.update(self.env)
             machine.cfg['dataLogDir'] = machine.home + '/datalog' if 'split' in layout else None
         self.ledger, self.random, self.numbers = Ledger(), random.Random(plan), itertools.count()
         self.times, self.rounds = [], []
@@ -59,7 +61,8 @@ class Operator:
         for words in self.steps:
             self.times.append(time.time())
             self.note(f'step {len(self.times)}: ' + ' '.join(words))
-            for machine in self.machines:
+            for machine in (machine for machine in self.machines if machine.proc):
+                machine.check_running()
                 machine.allow_snapshot()
             getattr(self, words[0])(*map(self.select, words[1:2]), *words[2:])
         self.kill(self.machines)
@@ -74,6 +77,9 @@ class Operator:
 
     def new_path(self):
         return self.home / f'dir{next(self.numbers)}'
+
+    def run(self, program, *arguments, code=0):
+        return run(*command_of(program), *arguments, code=code, merged=True, env=environment(**self.env))
 
     # ---- the ledger
 
@@ -124,10 +130,11 @@ class Operator:
         for machine in (machine for machine in machines if machine.proc):
             if not machine.alive() and not self.is_java:
                 machine.check_unchanged()
-            code = machine.kill() if is_kill else machine.stop()
+            # Under wine, a kill would also terminate the other members.
+            code = machine.kill() if is_kill and not (machine.is_windows and self.machines[1:]) else machine.stop()
+            machine.check_running()
             machine.allow_snapshot()
-            machine.displaced_at = None
-            if machine.unrepaired is not None and (code != 0 or machine.is_displaced):
+            if machine.unrepaired is not None and (code != 0 or machine.changes):
                 self.reduce(machine.opened, machine.unrepaired)
 
     def kill(self, machines):
@@ -143,7 +150,7 @@ class Operator:
     def serving(self):
         """The groups of servers that serve one tree, after a short wait for an election."""
         def is_decided():
-            members = [machine for machine in self.members() if machine.alive() and 'Refusal: ' not in machine.srvr()]
+            members = [machine for machine in self.members() if machine.is_willing()]
             alone = [machine for machine in self.machines if machine.alive() and machine.is_alone]
             return all(machine.role() for machine in alone + (members if len(members) > 1 else []))
 
@@ -161,9 +168,8 @@ class Operator:
                     raise ConnectionError('an unacknowledged write was committed meanwhile')
                 raise Finding(f'{group[0]} and {machine} serve different trees: {trees.differences(first, tree)[0]}')
         names = {path[1:] for path in first if path.startswith('/w')}
-        for machine in group:
-            if not (self.is_java or machine.is_alone) and machine.opened in self.copies() and not (
-                    machine.unrepaired is not None and machine.is_displaced):
+        for machine in (machine for machine in group if not machine.may_stop()):
+            if not (self.is_java or machine.is_alone) and machine.opened in self.copies():
                 wait_for(lambda: machine.has_stored(names), f'{machine} to store what it serves', self.timeout, OSError)
             machine.opened.certain = set(names)
             machine.opened.is_rolled_back &= machine.is_alone
@@ -175,7 +181,7 @@ class Operator:
         try:
             yield
         except OSError as error:
-            if group[0].is_alone and not self.is_java:
+            if group[0].is_alone and not self.is_java and not group[0].may_stop():
                 raise Finding(f'{group[0]} has stopped serving: {error}') from error
 
     def read(self):
@@ -186,46 +192,97 @@ class Operator:
     def write(self, machines=None):
         for group in self.serving():
             if machines is None or set(machines) & set(group):
-                with self.requests(group):
-                    self.write_to(group)
+                wait_for(lambda: self.try_write(group), 'a write on servers that must acknowledge it', self.timeout)
+
+    def must_acknowledge(self, group):
+        able = [machine for machine in group if not machine.may_stop() and machine.is_willing()]
+        return len(able) >= self.quorum(group) and not self.is_java
+
+    def quorum(self, group):
+        return 1 if group[0].is_alone else len(self.machines) // 2 + 1
+
+    def try_write(self, group):
+        """Returns False if the write has failed, and has to succeed after an election."""
+        with self.requests(group):
+            self.write_to([machine for machine in group if machine.role()] or group)
+            return True
+        return not self.must_acknowledge(group)
 
     def write_to(self, group):
-        first = group[0]
+        first = self.random.choice(group)
+        voters = group if first.is_alone else self.members()
         names = [f'w{len(self.times)}-{first.sid * first.is_alone}-{i}' for i in range(1 + len(self.times) % 4)]
-        self.spread(group if first.is_alone else self.members(), names)
+        self.spread(voters, names)
         with Client(first) as client:
+            if any(machine.may_stop() for machine in group):
+                client.sock.settimeout(OPTIONAL_WRITE_SECONDS)
             for name in names:
-                if not client.sync().exists('/' + name):
+                if client.sync().exists('/' + name):
+                    client.set('/' + name, b'again')
+                else:
                     client.create('/' + name)
-                self.ledger.acknowledged.add(name)
+                self.acknowledge(voters, name)
             client.end_session()
-        if first.is_alone:
-            self.ledger.standalone.update(names)
-        if lost := set(names) - self.observe(group):
+        storing = group if self.is_java or first.is_alone else self.await_storage(group, set(names))
+        served = self.observe(storing)
+        if lost := set(names) - served:
             raise Finding('acknowledged writes are not served: ' + ' '.join(sorted(lost)))
-        if any(machine.opened in self.copies() for machine in group):
-            self.ledger.required.update(names)
+        for machine in [] if self.is_java else storing:
+            machine.record_stored(served)
+
+    def acknowledge(self, voters, name):
+        """The write NAME must be in the files of a quorum now, whatever the operator has done before."""
+        holders = [machine for machine in voters if machine.has_stored({name})]
+        if len(holders) < self.quorum(voters) and not self.is_java:
+            raise Finding(f'the acknowledged write {name} is in the files of {len(holders)} servers')
+        for machine in sorted(holders, key=Machine.may_stop)[:self.quorum(voters)]:
+            machine.destination().certain.add(name)
+        self.ledger.acknowledged.add(name)
+        self.ledger.required.add(name)
+        if voters[0].is_alone:
+            self.ledger.standalone.add(name)
+
+    def await_storage(self, group, names):
+        """Returns the members that have finished storing NAMES, which a later record in their files proves."""
+        def select(has_stored):
+            wait_for(lambda: all(has_stored(machine) or machine.has_stopped() or not machine.role() for machine in group),
+                     'the members to store a write, or to report that they cannot', self.timeout)
+            if storing := list(filter(has_stored, group)):
+                return storing
+            raise ConnectionError('no member is in service')
+
+        group = select(lambda machine: machine.has_stored(names))
+        with Client(group[0]) as client:
+            session = client.connected.session.to_bytes(8, 'big', signed=True)
+            group = select(lambda machine: session in machine.on_disk())
+            client.end_session()
+        return group
 
     # ---- directories
+
+    def release_directories(self, machines):
+        """Windows moves no directory that has an open file. Wine does not enforce that."""
+        self.stop([machine for machine in machines if machine.is_windows])
 
     def empty(self, machines, part, what):
         self.mount([machine for machine in machines if machine.volumes and not machine.unmounted])
         for machine in machines:
             with machine.frozen():
                 machine.remove(part, what)
-            machine.displace()
-            machine.is_emptied = what.endswith('files')
+                is_empty = part == 'both' and not machine.logs() + machine.snapshots()
+            machine.displace(EMPTIED if all(machine.directory(key).exists() for key in machine.keys(part)) else LOST)
             # Without its logs, the data is that of the last snapshot.
-            self.replace(machine, Data() if part == 'both' else Data(set(), machine.data.possible, part == 'log'))
+            self.replace(machine, Data() if is_empty else Data(set(), machine.data.possible, part == 'log'))
 
     def hide(self, machines, part):
         """Leaves an empty mount point in place of a volume."""
+        self.release_directories(machines)
         for machine in (machine for machine in machines if not machine.volumes):
             with machine.frozen():
                 machine.write_config()
                 machine.volumes = {key: Path(machine.cfg[key]).rename(self.new_path()) for key in machine.keys(part)}
                 machine.write_config()
-            machine.displace()
+            machine.displace(MOVED)
             if part == 'both':
                 machine.unmounted, machine.data = machine.data, Data()
 
@@ -234,22 +291,42 @@ class Operator:
         self.stop(machines)
         for machine in machines:
             for key, volume in machine.volumes.items():
-                shutil.rmtree(machine.cfg[key], ignore_errors=True)
+                machine.shell.delete_tree(Path(machine.cfg[key]))
                 volume.rename(machine.cfg[key])
             self.replace(machine, machine.unmounted or machine.data)
             machine.volumes, machine.unmounted = {}, None
 
     def move(self, machines, part, what):
         """Moves a directory, and changes zoo.cfg for the next start."""
+        self.release_directories(machines)
         for machine in machines:
             with machine.frozen():
                 for key in machine.keys(part):
                     old, new = machine.directory(key), self.new_path()
-                    new.mkdir()
+                    if what == 'parent' and old.exists():
+                        old.parent.rename(new)
+                    new.mkdir(exist_ok=True)
                     if old.exists():
-                        os.rename(*((old.parent, new) if what == 'parent' else (old, new / old.name)))
+                        old.rename(new / old.name)
                     machine.cfg[key] = str(new)
-            machine.displace()
+            machine.displace(MOVED)
+
+    def relocate(self, machines, part, how):
+        """Puts a link in place of a directory, after a `rename`, a `copy` and a deletion, or a copy to `keep` both."""
+        self.release_directories(machines)
+        for machine in (machine for machine in machines if not machine.volumes):
+            with machine.frozen():
+                for link in filter(Path.exists, [Path(machine.cfg[key]) for key in machine.keys(part)]):
+                    original = target = link.rename(self.new_path())
+                    if how != 'rename':
+                        machine.shell.copy_tree(original, target := self.new_path())
+                    if how == 'copy':
+                        machine.shell.delete_tree(original)
+                    elif how == 'keep':
+                        machine.originals.setdefault(link, original)
+                    link.symlink_to(target)
+            if how != 'rename':
+                machine.displace(LOST)
 
     def save(self, machines):
         """Copies the directories, as a disk snapshot does."""
@@ -259,7 +336,7 @@ class Operator:
                 for key in machine.keys():
                     (target / key).mkdir(parents=True)
                     if machine.directory(key).exists():
-                        shutil.copytree(machine.directory(key), target / key / 'version-2')
+                        machine.shell.copy_tree(machine.directory(key), target / key / 'version-2')
             if machine.proc and machine.unrepaired is not None:
                 data.certain &= machine.unrepaired
             machine.saved = target, data
@@ -267,14 +344,16 @@ class Operator:
     def put(self, machine, sources, data):
         """Copies the directories SOURCES into place. The operator removes old files only if that is still to do."""
         if machine.at_launch is not None or machine.data.certain or machine.volumes or machine.data.possible:
+            self.release_directories([machine])
             self.empty([machine], 'both', 'directory')
         with machine.frozen():
             let_pass(0.02)  # file times are coarser than the clock
             for key, source in sources.items():
                 if source.exists():
-                    shutil.copytree(source, machine.directory(key), dirs_exist_ok=True)
-        machine.displace()
-        machine.is_emptied = False
+                    machine.shell.copy_tree(source, machine.directory(key))
+            has_data = bool(machine.logs() + machine.snapshots())
+        machine.displace(LOST if has_data else EMPTIED)
+        machine.is_restored = has_data
         self.replace(machine, Data(set(data.certain), set(data.possible), is_rolled_back=True))
 
     def restore(self, machines, source):
@@ -287,7 +366,7 @@ class Operator:
         """Puts a backup in place, which zktool makes of the last saved copy of SOURCE."""
         (saved, data), target = self.select(source)[0].saved, self.new_path()
         if data.certain:
-            run(self.build.tool, 'recover', '--to', target, *sorted(saved.iterdir()))
+            self.run(self.build.tool, 'recover', '--to', target, *sorted(saved.iterdir()))
             for machine in machines:
                 self.put(machine, {'dataDir': target / 'version-2'}, data)
 
@@ -302,13 +381,13 @@ class Operator:
         """A serving server must replace the deleted files that it needs, at the latest when it stops."""
         self.mount(machines)
         for machine in machines:
-            is_serving = machine.role() and not machine.is_displaced
+            is_serving = machine.role() and not machine.changes
             with machine.frozen():
                 files = set(choose(machine))
                 remainder = machine.remainder(files)
                 for file in files:
                     machine.deleted[file.name] = file.read_bytes()
-                    file.unlink()
+                machine.shell.delete(files)
             machine.at_launch = None
             if remainder is not None:
                 machine.unrepaired = remainder
@@ -334,12 +413,19 @@ class Operator:
         then = self.times[-1 - int(steps):][0]
         self.mount(machines)
         for machine in machines:
-            if not age(machine) and machine.alive() and not machine.is_displaced and not self.is_java:
+            if not age(machine) and machine.alive() and not machine.changes and not self.is_java:
                 with contextlib.suppress(AssertionError):  # it would have had that month to renew a file
                     wait_for(lambda: age(machine), 'a young file', 20, OSError)
         self.clean(machines, older)
 
     # ---- the end of a round
+
+    def rescue(self):
+        """Follows the manual after an accident with running servers. That must keep every acknowledged write."""
+        if not self.is_java:
+            self.write()
+            advice.rescue(self)
+            self.ledger.required |= self.ledger.acknowledged
 
     def settle(self):
         """Mounts all volumes, starts all servers, follows their advice until all serve, and checks what they serve."""
@@ -361,7 +447,7 @@ class Operator:
         problems, result = [], []
         self.mount(self.machines)
         self.stop([machine for machine in self.machines
-                   if machine.is_displaced or machine.is_alone and len(self.machines) > 1])
+                   if machine.changes or machine.is_alone and len(self.machines) > 1])
         self.ledger.required |= set.intersection(*(data.certain for data in self.copies()))
         while not result:
             if len(problems) > ADVICE_MAX:

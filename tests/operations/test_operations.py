@@ -11,13 +11,20 @@ from operations.steps import Operator, Round
 
 SEEDS = (2, 4, 11, 14, 15, 16, 18, 21, 22, 26, 28, 32, 35, 36, 44, 52, 56, 63, 64, 71, 80, 94)
 PLANS = {
-    'reset': 'standalone; settle; empty 1 both data-files; write; write; settle',
+    'reset': 'standalone snapCount=10; settle; empty 1 both data-files; read; read; read; read; read; read; settle',
+    'write during a reset': 'standalone; settle; empty 1 both data-files; write; kill 1; settle',
     'reset with snapshots': 'standalone snapCount=10; settle; empty 1 both directory; write; write; settle',
     'slow restore': 'standalone split; settle; save 1; write; empty 1 both data-files; wait; restore 1 own; settle',
     'election after a move': 'ensemble; settle; move 123 both directory; write; restart 3; restart 2; write; settle',
     'all members damaged': 'ensemble split; settle; restart 123; settle; write; stop 123; expire 123 2; settle',
     'restored beside a new ensemble': 'ensemble; settle; save 3; kill 123; empty 123 both directory; start 12; write; recover 3 3; settle',
     'all logs lost': 'ensemble split; settle; restart 123; write; stop 123; empty 123 log files; settle',
+    'larger disk': 'standalone; settle; relocate 1 both copy; write; rescue; settle',
+    'larger disk in a quorum': 'ensemble; settle; stop 2; relocate 1 both copy; write; kill 13; start 12; settle',
+    'all directories deleted': 'ensemble; settle; empty 123 both directory; rescue; settle',
+    'all directories moved back': 'ensemble; settle; relocate 123 both keep; rescue; settle',
+    'backup restored on SMB': 'smb standalone; settle; save 1; stop 1; recover 1 1; start 1; restart 1; settle',
+    'ensemble on SMB': 'smb ensemble; settle; empty 12 both files; write; restart 123; settle',
 }
 
 
@@ -50,12 +57,17 @@ class Saboteur(Operator):
     """Has steps that the ledger does not record, as if a server had done them."""
 
     def lose(self, machines):
-        machines[0].remove('both', 'directory')
+        with machines[0].frozen():
+            machines[0].remove('both', 'directory')
 
     def revive(self, machines):
         for machine in machines:
             machine.remove('both', 'directory')
             (machine.saved[0] / 'dataDir/version-2').rename(machine.directory('dataDir'))
+
+    def divert(self, machines):
+        """The process keeps writing into files that no start will find."""
+        machines[0].directory('dataDir').rename(self.new_path())
 
     def crash(self, machines):
         """Ends MACHINES without an election in between."""
@@ -63,7 +75,6 @@ class Saboteur(Operator):
             machine.pause()
         for machine in machines:
             machine.kill()
-            machine.displaced_at = None
 
 
 @pytest.mark.parametrize('steps, finding', [
@@ -74,6 +85,16 @@ def test_a_check_fails(build, steps, finding):
     layout = 'standalone split' if 'log' in steps else 'standalone'
     with pytest.raises(Finding, match=finding):
         Saboteur(f'{layout}; settle; stop 1; {steps}; settle', build).play()
+
+
+@pytest.mark.parametrize('plan, finding', [
+    ('standalone; settle; divert 1; write', 'in the files of 0 servers'),
+    ('ensemble; settle; divert 1; divert 2; write', 'in the files of [01] servers'),
+    ('standalone; settle; lose 1; write', 'has stopped'),
+    ('ensemble; settle; lose 1; write', 'has stopped acknowledging')])
+def test_a_wrong_acknowledgement_and_a_wrong_stop_are_found(build, plan, finding):
+    with pytest.raises(Finding, match=finding):
+        Saboteur(plan, build).play()
 
 
 @pytest.mark.parametrize('layout, ids', [('ensemble', '123'), ('standalone snapCount=10', '1')])
