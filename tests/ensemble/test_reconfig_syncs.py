@@ -1,4 +1,4 @@
-"""Tests that a reconfiguration syncs the configuration in a safe order, and that clients do not wait for those syncs."""
+"""Tests that a reconfiguration syncs the configuration in a safe order, and before it is acknowledged."""
 
 import contextlib
 import shutil
@@ -12,7 +12,7 @@ from harness import wire as w
 from harness.client import Client
 from harness.disk import Disk
 from harness.network import free_port
-from harness.waiting import let_pass, wait_for
+from harness.waiting import wait_for
 
 pytestmark = pytest.mark.apart  # the archive and the audit log would share the traced directory
 
@@ -52,103 +52,23 @@ def test_a_member_that_cannot_recover_with_the_old_list_syncs_before_it_responds
     assert [call for call, _, _ in disks[leader].trace()] == ['sync'] * 4 + ['rename', 'sync']
 
 
-@pytest.mark.parametrize('is_killed', [False, True])
 @pytest.mark.parametrize('sid', [3, 2, 4], ids=['leader', 'follower', 'observer'])
-def test_a_member_whose_disk_hangs_serves_the_new_list_and_saves_it_later(ours, sid, is_killed):
+def test_the_list_is_durable_on_the_leader_and_the_responding_server(ours, sid):
     ensemble = Reconfigurable([ours] * 4, observers=[4], cfg={'syncLimit': '7200'})
-    member = ensemble[sid]
-    disk = Disk(member)
+    disks = [Disk(ensemble[one]) for one in {3, sid}]
     ensemble.start(leader=3).wait_for_list()
-    client, config = Client(member).authenticate(), Path(member.config_path)
-    before = config.read_text()
+    admin = Client(ensemble[sid]).authenticate()
+    for disk in disks:
+        disk.start_trace()
+        disk.slow_down()
     ensemble[1].port = free_port()
-    with disk.hangs():
-        client.do(w.RECONFIG, w.reconfig(ensemble.line(1)))
-        client.create('/after')
-        assert config.read_text() == before
-        if is_killed:
-            member.kill()
-    if is_killed:
-        member.launch(keep_config=True)
-    ensemble.settle().wait_for_list()
-    wait_until_saved(member)
-    assert config.read_text() != before and Client(member).sync().exists('/after')
+    admin.do(w.RECONFIG, w.reconfig(ensemble.line(1)))
+    for disk in disks:
+        assert [call for call, _, _ in disk.trace()][-2:] == ['rename', 'sync']
 
 
-@pytest.mark.parametrize('second', ['reconfig', 'edit'])
-def test_a_change_that_follows_an_unsaved_one_also_syncs_in_the_background(ours, second):
-    ensemble = Reconfigurable([ours] * 3, cfg={'syncLimit': '7200'})
-    member = ensemble[2]
-    disk, config = Disk(member), Path(member.config_path)
-    ensemble.start(leader=3).wait_for_list()
-    admin, client = Client(ensemble[3]).authenticate(), Client(member)
-
-    def change():
-        ensemble[1].port = free_port()
-        admin.do(w.RECONFIG, w.reconfig(ensemble.line(1)))
-
-    disk.start_trace()
-    with disk.hangs():
-        change()
-        client.sync()
-        if second == 'edit':
-            config.write_text(config.read_text() + '# edited\n')
-        else:
-            change()
-            wait_for(lambda: f'{list_version(ensemble[3])} is proposed' in member.log(), 'the second proposal')
-    ensemble.wait_for_list()
-    wait_until_saved(member)
-    assert {thread for call, thread, _ in disk.trace() if call == 'sync'} == {'background'}
-    assert ('# edited' in config.read_text()) == (second == 'edit')
-
-
-@pytest.mark.parametrize('changed', ['voters', 'client port'])
-def test_a_voter_of_the_committing_quorum_saves_new_voters_and_its_client_port_before_it_responds(ours, changed):
-    ensemble = Reconfigurable([ours] * 4, cfg={'syncLimit': '7200'})
-    disks = {member: Disk(member) for member in ensemble}
-    ensemble.start().wait_for_list()
-    member, other, _ = ensemble.followers()
-    other.kill()  # the commit needs MEMBER
-    admin, config = Client(member).authenticate(), Path(member.config_path)
-    before = config.read_text()
-    disks[member].slow_down()
-    if changed == 'voters':
-        admin.do(w.RECONFIG, w.reconfig(leaving=str(other.sid)))
-    else:
-        member.port = free_port()
-        admin.do(w.RECONFIG, w.reconfig(ensemble.line(member.sid)))
-    assert config.read_text() != before
-
-
-@pytest.mark.parametrize('is_killed', [False, True])
-@pytest.mark.parametrize('role', ['leader', 'follower'])
-def test_changes_that_the_others_commit_do_not_block_a_voter_whose_disk_hangs(ours, role, is_killed):
-    ensemble = Reconfigurable([ours] * 5, cfg={'syncLimit': '7200'})
-    disks = {member: Disk(member) for member in ensemble}
-    ensemble.start().wait_for_list()
-    follower, spare, *removed = ensemble.followers()
-    member, partner = (ensemble.leader(), follower) if role == 'leader' else (follower, ensemble.leader())
-    wait_until_saved(member)
-    client = Client(member).authenticate()
-    admins = [client, Client(partner).authenticate()]  # the server that responds must save a change from four voters to three
-    with disks[member].hangs():
-        for admin, leaving in zip(admins, removed, strict=True):
-            admin.do(w.RECONFIG, w.reconfig(leaving=str(leaving.sid)))
-            ensemble.named.remove(leaving.sid)
-            ensemble.discard(leaving.sid)
-        client.create('/after')
-        if is_killed:  # the restarted member is needed for a quorum, and most voters in its files are gone
-            wait_until_saved(partner)
-            member.kill()
-            spare.kill()
-    if is_killed:
-        member.launch(keep_config=True)
-    ensemble.settle().wait_for_list()
-    wait_until_saved(member)
-    assert Client(member).sync().exists('/after')
-
-
-@pytest.mark.parametrize(('slow', 'responder'), [(0, 0), (0, 4), (1, 1)], ids=['leader', 'leader via removed', 'follower'])
+@pytest.mark.parametrize(('slow', 'responder'), [(0, 0), (0, 1), (0, 4), (1, 1)],
+                         ids=['leader', 'leader via follower', 'leader via removed', 'follower'])
 def test_an_acknowledged_removal_survives_a_crash_of_all_servers(ours, slow, responder):
     ensemble = Reconfigurable([ours] * 5)
     disks = {member: Disk(member) for member in ensemble}
@@ -171,33 +91,6 @@ def test_an_acknowledged_removal_survives_a_crash_of_all_servers(ours, slow, res
         member.launch(keep_config=True)
     ensemble.settle()
     assert Client(members[2]).get('/zookeeper/config').count(b'server.') == 3
-
-
-def test_remaining_and_removed_followers_keep_their_leases_while_the_leader_waits_for_its_files(ours):
-    ensemble = Reconfigurable([ours] * 4, cfg={'syncLimit': '7200', 'leaderTimeoutMs': None})
-    disks = {member: Disk(member) for member in ensemble}
-    ensemble.start().wait_for_list()
-    leader, (follower, _, removed) = ensemble.leader(), ensemble.followers()
-    wait_until_saved(leader)
-    admin, readers = Client(removed).authenticate(), [Client(member, timeout=10000) for member in (follower, removed)]
-    with disks[leader].hangs():
-        admin.send(w.request(1, w.RECONFIG, w.reconfig(leaving=str(removed.sid))))
-        wait_for(lambda: readers[0].get('/zookeeper/config').count(b'server.') == 3, 'the new list on a follower')
-        let_pass(3)  # a lease lasts 2.5 s
-        assert [reader.get('/zookeeper/config').count(b'server.') for reader in readers] == [3, 4]
-
-
-def test_a_removed_follower_does_not_wait_for_the_files_of_a_removed_leader(ours):
-    ensemble = Reconfigurable([ours] * 5, cfg={'syncLimit': '7200'})
-    disks = {member: Disk(member) for member in ensemble}
-    ensemble.start().wait_for_list()
-    leader, removed = ensemble.leader(), ensemble.followers()[0]
-    wait_until_saved(leader)
-    admin, config = Client(removed).authenticate(), Path(removed.config_path)
-    before = config.read_text()
-    with disks[leader].hangs():
-        admin.send(w.request(1, w.RECONFIG, w.reconfig(leaving=f'{leader.sid},{removed.sid}')))
-        wait_for(lambda: config.read_text() != before, 'the new list on the removed follower')
 
 
 def test_a_member_whose_files_are_two_changes_behind_recovers_the_lists_from_its_log(ours):

@@ -201,13 +201,12 @@ void sim_changes_proposed(sim_t *sim, const sim_server_t *server)
         SIM_FAULT_CRASH_AT,    SIM_FAULT_CRASH_AT,     SIM_FAULT_LEADER_POWER,
         SIM_FAULT_LEADER_CUT,  SIM_FAULT_LEADER_PAUSE, SIM_FAULT_POWER_ALL,
         SIM_FAULT_EMPTY_DISK,  SIM_FAULT_ROT_SNAPSHOT, SIM_FAULT_OLD_DISK};
-    const zk_server_list_t *next = zk_zab_next_servers(zk_replica_zab(server->replica));
     sim_fault_t *fault = sim->awaits_change;
     int64_t delay_us;
 
-    if (next == NULL || next->version <= sim->proposed_version)
+    if (server->next_servers == NULL || server->next_servers->version <= sim->proposed_version)
         return;
-    sim->proposed_version = next->version;
+    sim->proposed_version = server->next_servers->version;
     if (fault == NULL)
         return;
     sim->awaits_change = NULL;

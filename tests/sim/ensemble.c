@@ -33,6 +33,22 @@ static void use_files(const sim_t *sim, const sim_server_t *server, zk_zab_optio
     zab->is_observer = self != NULL && self->is_observer;
 }
 
+/* Write the lists that SERVER goes by to its files, at once and durably.  A failure does not stop it:
+ * its log and its snapshots have the lists, too. */
+static void save_lists(sim_t *sim, sim_server_t *server)
+{
+    const zk_zab_t *zab = zk_replica_zab(server->replica);
+    const zk_server_list_t *next = zk_zab_next_servers(zab);
+
+    if (server->disk.full || server->disk.fails_next)
+        return;
+    zk_server_list_release(server->servers);
+    zk_server_list_release(server->next_servers);
+    server->servers = zk_server_list_hold(zk_zab_servers(zab));
+    server->next_servers = next != NULL ? zk_server_list_hold(next) : NULL;
+    sim_changes_proposed(sim, server);
+}
+
 void sim_ensemble_reconfigured(sim_t *sim, const sim_server_t *server, zk_str_t text, int64_t zxid)
 {
     zk_server_list_t *list = NULL;
@@ -60,8 +76,6 @@ void sim_ensemble_options(sim_t *sim, sim_server_t *server, zk_replica_options_t
     options->leader_serves = sim->config.leader_serves;
     zab->self = server->sid;
     use_files(sim, server, zab);
-    zk_server_list_release(server->used_servers);
-    server->used_servers = zk_server_list_hold(zab->servers);
     if (sim->config.changes_servers) {
         options->reconfig_enabled = zab->reconfig_enabled = true;
         options->voters_min = 1;
@@ -480,7 +494,7 @@ void sim_ensemble_carry_out(sim_t *sim, sim_server_t *server, zk_action_t *actio
         sim_stopped(sim, server);
         break;
     case ZK_ACTION_USE_SERVERS:
-        sim_save_lists(sim, server, action->acknowledges);
+        save_lists(sim, server);
         break;
     case ZK_ACTION_SAVE_REFUSAL:
         if (!sim->has_two_histories)

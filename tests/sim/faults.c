@@ -281,11 +281,9 @@ static void hit_server(sim_t *sim, const sim_fault_t *fault, sim_server_t *serve
     case SIM_FAULT_SLOW_DISK:
         server->disk.slow_until_us = sim->now_us + fault->lasts_us;
         server->disk.slow_factor = 2 + (int)(fault->b % 400);
-        server->lists_hang_until_us = server->disk.slow_until_us + fault->lasts_us; /* the log recovers first */
         break;
     case SIM_FAULT_HUNG_DISK:
         sim_disk_hang(&server->disk, sim->now_us + 3 * fault->lasts_us, fault->b / 2);
-        server->lists_hang_until_us = server->disk.hung_until_us + fault->lasts_us;
         break;
     case SIM_FAULT_RESTORE_ALL:
         sim_restore_all(sim, fault->b, 2 * fault->lasts_us);
@@ -423,7 +421,7 @@ void sim_faults_end(sim_t *sim)
 
         server->paused_until_us = 0;
         server->crash_in = -1;
-        server->disk.slow_until_us = server->disk.hung_until_us = server->lists_hang_until_us = 0;
+        server->disk.slow_until_us = server->disk.hung_until_us = 0;
         server->disk.fails_next = server->disk.full = false;
         sim_clock_set_rate(&server->clock, sim->now_us, 1000000);
         sim_stopped(sim, server);

@@ -715,7 +715,6 @@ void sim_server_free(sim_server_t *server)
     zk_buffer_free(&server->snapshot);
     zk_server_list_release(server->servers);
     zk_server_list_release(server->next_servers);
-    zk_server_list_release(server->used_servers);
     sim_disk_free(&server->disk);
     sim_follow_free(server);
 }

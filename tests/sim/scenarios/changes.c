@@ -406,79 +406,6 @@ static void demoted_with_more(sim_t *sim, int variant)
     story_commits(sim, 10);
 }
 
-/* A follower's client removes all followers, and the leader crashes at each step.  Once that follower knows of the
- * commit, it responds, and the operator may delete it. */
-static void leader_saves_first(sim_t *sim, int variant)
-{
-    sim_server_t *leader = story_leader(sim, 3);
-    const char *const others[] = {"2,3", "1,3", "1,2"};
-    zk_reconfig_request_t request = {ZK_STR_NULL, zk_str(others[leader->index]), ZK_STR_NULL, -1};
-    const zk_zab_t *removed = NULL;
-    int64_t end_us;
-
-    story_commits(sim, 10);
-    story_hush(sim, true);
-    story_pass(sim, 200);
-    for (int i = 0; removed == NULL && i < 2 * sim->clients_count; i++) {
-        const sim_server_t *follower = story_follower(sim, i % 2);
-
-        if (story_is_at(&sim->clients[i / 2], follower) && sim_client_change(sim, &sim->clients[i / 2], &request))
-            removed = zk_replica_zab(follower->replica);
-    }
-    if (removed == NULL) {
-        sim_fail(sim, "no follower has a client");
-        return;
-    }
-    story_crash_at(leader, variant);
-    leader->crash_power = false;
-    end_us = sim->now_us + (100 * SIM_MS);
-    while (!sim->failed && sim->now_us < end_us && zk_zab_is_serving(removed)) {
-        sim_next(sim, sim->now_us + SIM_MS);
-        if (zk_zab_servers(removed)->version > leader->servers->version)
-            sim_fail(sim, "a removed server knows of a commit that the leader has not saved");
-    }
-    leader->crash_in = -1;
-    story_hush(sim, false);
-    story_commits(sim, 10);
-}
-
-/* The others add a voter and then an observer without the leader's disk.  Its log catches up, and the power fails
- * before its configuration does. */
-static void files_behind_the_log(sim_t *sim, int variant)
-{
-    char voters[5] = "";
-    char observers[2] = "";
-    const zk_zab_t *zab;
-    int64_t first;
-    sides_t sides;
-
-    take_sides(sim, &sides);
-    name(voters, sides.leader, sides.old);
-    voters[3] = (char)('0' + sides.new[0]->sid);
-    observers[0] = (char)('0' + sides.new[1]->sid);
-    story_commits(sim, 1 + variant);
-    sides.leader->lists_hang_until_us = INT64_MAX;
-    sim_disk_hang(&sides.leader->disk, sim->now_us + (200 * SIM_MS), 0);
-    story_change(sim, voters, "");
-    first = sim->proposed_version;
-    story_change(sim, voters, observers);
-    while (!sim->failed && !sim_disk_holds(&sides.leader->disk, sim->proposed_version))
-        sim_next(sim, sim->now_us + SIM_MS);
-    if (sides.leader->servers->version >= first)
-        sim_fail(sim, "the leader has waited for its files");
-    story_all_off(sim);
-    story_on(sim, sides.leader);
-    story_pass(sim, 500);
-    zab = zk_replica_zab(sides.leader->replica);
-    if (zk_zab_servers(zab)->version < first)
-        sim_fail(sim, "the former leader could be elected without a quorum of the last list but one");
-    story_on(sim, sides.new[0]);
-    story_on(sim, sides.old[0]);
-    story_leader(sim, 3);
-    story_commits(sim, 10);
-    story_all_on(sim);
-}
-
 const story_t sim_stories_changes[] = {
     {"joint", "a leader cannot change the list without a quorum of the old one",
      "new_list_is_enough", five, with_the_new_list, 8},
@@ -506,10 +433,6 @@ const story_t sim_stories_changes[] = {
      "observers_wait_for_their_vote", five, observers_get_a_vote, 12},
     {"demoted", "an observer does not wait for commits of an epoch that has ended", "master_awaits_old_epoch",
      masters_without_holding, demoted_with_more, 12},
-    {"saved first", "the leader saves a removal before a removed server can acknowledge it", "list_sent_unsaved", three,
-     leader_saves_first, 32},
-    {"files behind", "a server whose files are two changes behind finds both lists in its log", "logged_list_skipped",
-     five, files_behind_the_log, 8},
     /* No code is for these cases alone; the checkers and the calm phase notice what goes wrong. */
     {"steps", "a leader that a change removes may end at each step of the change", NULL, three,
      at_each_step, 40},

@@ -111,43 +111,7 @@ static void lists_with_the_same_voters_and_rule_are_regarded_as_equal(void)
         a, zk_test_servers(apr_pstrcat(zk_test_pool(), b, "group.1=1:2:3\nweight.1=2", NULL))));
 }
 
-/* Tries each set of servers.  Both lists have consecutive sids from 1. */
-static bool each_quorum_is_an_old_one(const zk_server_list_t *before, const zk_server_list_t *after)
-{
-    for (uint32_t set = 0; set < 1U << (uint32_t)after->voters_count; set++) {
-        bool agrees[ZK_VOTERS_MAX] = {false};
-
-        for (uint32_t i = 0; i < (uint32_t)after->voters_count; i++)
-            agrees[i] = ((set >> i) & 1U) != 0;
-        if (zk_quorum_reached(after, agrees) && !zk_quorum_reached(before, agrees))
-            return false;
-    }
-    return true;
-}
-
-static void a_quorum_always_remains_if_each_new_one_is_an_old_one(void)
-{
-    static const char replaced[] = LINE(1) LINE(2) LINE(4);
-    static const char moved[] = LINE(1) LINE(2) LINE(4) "server.3=x:1:2\n";
-    static const char weighted[] = LINE(1) LINE(2) LINE(3) "group.1=1:2:3\nweight.1=3";
-
-    for (int32_t old_count = 1; old_count <= 7; old_count++) {
-        const zk_server_list_t *before = zk_test_voters(old_count, 1);
-
-        for (int32_t new_count = 1; new_count <= 7; new_count++) {
-            const zk_server_list_t *after = zk_test_voters(new_count, 2);
-
-            CU_ASSERT_EQUAL(zk_quorum_always_remains(before, after), each_quorum_is_an_old_one(before, after));
-        }
-    }
-    CU_ASSERT_FALSE(zk_quorum_always_remains(zk_test_servers(three), zk_test_servers(replaced)));
-    CU_ASSERT_FALSE(zk_quorum_always_remains(zk_test_servers(three), zk_test_servers(moved)));
-    CU_ASSERT_FALSE(zk_quorum_always_remains(zk_test_servers(three), zk_test_servers(weighted)));
-    CU_ASSERT_FALSE(zk_quorum_always_remains(zk_test_servers(weighted), zk_test_servers(three)));
-}
-
 static const zk_test_t tests[] = {
-    {"a quorum always remains if each new one is an old one", a_quorum_always_remains_if_each_new_one_is_an_old_one},
     {"a hierarchical quorum is more than half of the weight in most groups",
      a_hierarchical_quorum_is_more_than_half_of_the_weight_in_most_groups},
     {"lists with the same voters and rule are regarded as equal",

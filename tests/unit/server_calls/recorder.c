@@ -281,9 +281,9 @@ void zk_server_save_refusal(zk_server_t *server, int64_t epoch)
     (void)server;
 }
 
-void zk_server_use_servers(zk_server_t *server, bool acknowledges)
+void zk_server_use_servers(zk_server_t *server)
 {
-    zk_buffer_printf(&lines, "use_servers %d\n", acknowledges);
+    zk_buffer_printf(&lines, "use_servers\n");
     (void)server;
 }
 
