@@ -4,19 +4,17 @@
  * takes memory, and writes stop with the next follower that fails.  A voter times two probes over and over: how long
  * the newest proposal takes to its own disk, and how long to the disks of a quorum without it.
  *
- *   its disk   when                                                                    a leader then
- *   hangs      it finishes nothing for disk_timeout_ms, while the others finish        may hand over
- *              later proposals, each in a quarter of that time
- *   hangs      it finishes nothing for sync_limit, whatever the others do              steps down
- *   is slow    for five times disk_timeout_ms it takes ten times as long as the        may hand over
- *              others, and a twentieth of disk_timeout_ms at least
+ *   its disk   when
+ *   hangs      it finishes nothing for disk_timeout_ms, while the others finish later proposals, each in a quarter of
+ *              that time; or it finishes nothing for sync_limit, whatever the others do
+ *   is slow    for five times disk_timeout_ms it takes ten times as long as the others, and a twentieth of
+ *              disk_timeout_ms at least
  *
- * So disks that are slow together cause no handover, and neither does a pause of this process, which is not counted.
- * No role begins before the disk has done its work (roles.c), so a server whose disk hangs stays out until then.
+ * These states are reported to operators.  A pause of this process is not counted.
  *
- * A former leader needs its disk to rejoin.  Until then it serves no clients, and confirms no leases for the others.
- * So a leader hands over only if commits wait for its disk, or if it is about to step down anyway.  handover.c limits
- * these handovers, unless commits wait for a hung disk.
+ * A former leader needs its disk to rejoin (roles.c), and serves no clients until then.  So a leader gives up its role
+ * only if the connected voters are a quorum without it.  It then hands over when the records that wait for its disk
+ * reach their memory limit, and steps down when the disk has finished nothing for sync_limit.
  *
  * With a disk_timeout_ms of 0, only the sync_limit rule applies.  The probes still run, because the timeouts of
  * silence.c and handover.c depend on the write latency. */
@@ -58,16 +56,25 @@ bool zk_disk_watch_hangs(const zk_zab_t *zab)
     return has_work(zab) && zab->now_ms - zab->disk_moved_ms > zk_machine_ms(zab, zab->options.sync_limit);
 }
 
+bool zk_disk_watch_is_dispensable(const zk_zab_t *zab)
+{
+    bool others[ZK_VOTERS_MAX] = {false};
+
+    for (size_t i = 0; i < zab->lead.count; i++) {
+        const zk_peer_t *peer = zab->lead.peers[i];
+        int32_t place = zk_voters_place(&zab->voters, peer->sid);
+
+        if (place >= 0 && !peer->is_gone && !peer->is_observer && peer->stage >= ZK_PEER_WAIT_EPOCH)
+            others[place] = true;
+    }
+    return zk_voters_reached(&zab->voters, others) || ZK_MUTATION(needed_leader_leaves);
+}
+
+/* A leader that does not serve yet has nothing to lose. */
 bool zk_disk_watch_ends_lead(const zk_zab_t *zab)
 {
-    bool others[ZK_VOTERS_MAX];
-    int32_t i;
-
-    if (!zk_disk_watch_hangs(zab) || ZK_MUTATION(hung_leader_stays))
-        return false;
-    for (i = 0; i < zab->voters.count; i++)
-        others[i] = zab->voters.sids[i] != zab->options.self;
-    return zk_voters_reached(&zab->voters, others);
+    return zk_disk_watch_hangs(zab) && (!zab->is_serving || zk_disk_watch_is_dispensable(zab)) &&
+           !ZK_MUTATION(hung_leader_stays);
 }
 
 /* ---- probes ---- */
@@ -191,27 +198,17 @@ static void time_own(zk_zab_t *zab)
 
 /* ---- consequences ---- */
 
-/* Has keeping the role become more costly than a handover?  Stepping down would cause an election. */
-static bool cannot_continue(const zk_zab_t *zab)
-{
-    const zk_disk_watch_t *watch = &zab->disk_watch;
-
-    return blocks_commits(zab) || ZK_MUTATION(harmless_disk_ends_lead) ||
-           (watch->is_hung && watch->running_ms - watch->moved_ms > zk_machine_ms(zab, zab->options.sync_limit - 1));
-}
-
+/* handover.c limits these handovers, because the load of leading may be the cause.  A hung disk is exempt. */
 static void hand_over(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
-    const zk_disk_watch_t *watch = &zab->disk_watch;
-    bool is_hung = watch->is_hung && !ZK_MUTATION(hung_leader_keeps_role);
-    bool is_slow = watch->is_slow && !ZK_MUTATION(slow_leader_keeps_role);
-    zk_handover_cause_t cause = is_hung ? ZK_HANDOVER_HUNG_DISK : ZK_HANDOVER_SLOW_DISK;
+    bool is_hung = zab->disk_watch.is_hung && !ZK_MUTATION(limit_blocks_commits);
 
-    if ((!is_hung && !is_slow) || !cannot_continue(zab) ||
-        zk_handover_refusal(zab, ZK_HANDOVER_ANY) != ZK_HANDOVER_POSSIBLE)
-        return;
-    if (zk_handover_wait_ms(zab, cause) == 0 || (is_hung && blocks_commits(zab) && !ZK_MUTATION(limit_blocks_commits)))
-        zk_handover_begin(zab, ZK_HANDOVER_ANY, cause, outputs);
+    if (zab->options.disk_timeout_ms <= 0 || zk_disk_watch_lag_ms(zab) < zab->options.disk_timeout_ms / 20)
+        return; /* a burst of large writes can reach a small limit even on a fast disk */
+    if ((blocks_commits(zab) || ZK_MUTATION(harmless_disk_ends_lead)) &&
+        (is_hung || zk_handover_wait_ms(zab, ZK_HANDOVER_SLOW_DISK) == 0) && zk_disk_watch_is_dispensable(zab) &&
+        zk_handover_refusal(zab, ZK_HANDOVER_ANY) == ZK_HANDOVER_POSSIBLE && !ZK_MUTATION(slow_leader_keeps_role))
+        zk_handover_begin(zab, ZK_HANDOVER_ANY, ZK_HANDOVER_SLOW_DISK, outputs);
 }
 
 void zk_disk_watch_begin(zk_zab_t *zab)
@@ -256,4 +253,15 @@ zk_disk_health_t zk_disk_watch_health(const zk_zab_t *zab)
     if (zab->disk_watch.is_hung || zk_disk_watch_hangs(zab) || zk_zab_is_log_blocked(zab))
         return ZK_DISK_HEALTH_HUNG;
     return zab->disk_watch.is_slow ? ZK_DISK_HEALTH_SLOW : ZK_DISK_HEALTH_GOOD;
+}
+
+int64_t zk_disk_watch_lag_ms(const zk_zab_t *zab)
+{
+    const zk_disk_watch_t *watch = &zab->disk_watch;
+    const zk_disk_probe_t *probe = watch->own.zxid != 0 ? &watch->own : &watch->others_done;
+    int64_t age_ms = watch->running_ms - probe->began_ms;
+
+    if (probe->zxid <= zk_zab_last_durable(zab))
+        return 0;
+    return age_ms > watch->write_ms ? age_ms : watch->write_ms;
 }

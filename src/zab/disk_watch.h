@@ -9,4 +9,7 @@ typedef enum zk_disk_health { ZK_DISK_HEALTH_GOOD, ZK_DISK_HEALTH_SLOW, ZK_DISK_
 /* Always good on a standalone server, which has no others to go on. */
 zk_disk_health_t zk_disk_watch_health(const zk_zab_t *zab);
 
+/* About how far this voter's disk is behind the proposals; 0 if it has none to write. */
+int64_t zk_disk_watch_lag_ms(const zk_zab_t *zab);
+
 #endif

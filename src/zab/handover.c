@@ -61,7 +61,9 @@ static const zk_peer_t *find_follower(const zk_zab_t *zab, int64_t sid)
 /* Will this server follow its successor at once? */
 static bool stays(const zk_zab_t *zab)
 {
-    return (!zab->shuts_down && zk_disk_watch_health(zab) != ZK_DISK_HEALTH_HUNG) || ZK_MUTATION(leaving_leader_counts);
+    return (!zab->shuts_down && zk_disk_watch_health(zab) != ZK_DISK_HEALTH_HUNG &&
+            !zk_broadcast_waits_for_disk(zab)) ||
+           ZK_MUTATION(leaving_leader_counts);
 }
 
 /* Are the followers with ZK_ZAB_FEATURE_HANDOVER a quorum, with this server if it stays, and may one of them lead? */

@@ -28,7 +28,7 @@ void zk_lost_log_progress(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     if (zab->state != ZK_SERVER_LEADING && is_blocked) {
         zk_warn("Leaving the leader: this server cannot store writes");
         zk_machine_leave(zab, outputs);
-    } else if (zk_handover_refusal(zab, ZK_HANDOVER_ANY) == ZK_HANDOVER_POSSIBLE &&
+    } else if (zk_handover_refusal(zab, ZK_HANDOVER_ANY) == ZK_HANDOVER_POSSIBLE && zk_disk_watch_is_dispensable(zab) &&
                (is_blocked || zk_handover_wait_ms(zab, ZK_HANDOVER_HUNG_DISK) == 0)) {
         zk_handover_begin(zab, ZK_HANDOVER_ANY, ZK_HANDOVER_HUNG_DISK, outputs);
     }

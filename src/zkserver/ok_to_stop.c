@@ -20,11 +20,11 @@
 enum { LAG_MS_MAX = 2000, POLL_MS = 200, PROBE_PAUSE_MS = 1000 };
 
 /* Why ITEM does not count, by what the leader and it have said; NULL: it does. */
-static const char *judge_by_leader(const zk_surveyed_t *item)
+static const char *judge_by_leader(const zk_operator_t *op, const zk_surveyed_t *item)
 {
     if (!item->is_linked)
         return "does not follow the leader";
-    if (!item->is_synced || item->lag_ms > LAG_MS_MAX)
+    if (!item->is_synced || (item->lag_ms > LAG_MS_MAX && item != op->leader))
         return "is behind the leader";
     if (item->code != ZK_CODE_OK && item->code != ZK_CODE_UNIMPLEMENTED)
         return "does not answer";
@@ -60,8 +60,8 @@ static const char *judge_voter(const zk_operator_t *op, const zk_health_member_t
     bool is_followed = item == op->leader && item->code == ZK_CODE_UNIMPLEMENTED;
 
     *is_certain = true;
-    if (has_leaders_view(op) && judge_by_leader(item) != NULL)
-        return judge_by_leader(item);
+    if (has_leaders_view(op) && judge_by_leader(op, item) != NULL)
+        return judge_by_leader(op, item);
     if (voter->mode == NULL && is_followed)
         return NULL;
     if (voter->is_down)
@@ -78,6 +78,8 @@ static const char *judge_voter(const zk_operator_t *op, const zk_health_member_t
         return "has missing data files";
     if (voter->report != NULL && voter->report->is_disk_unusable)
         return "has a full or unresponsive disk";
+    if (item == op->leader && item->lag_ms > LAG_MS_MAX)
+        return "has a backlog of writes for its disk";
     return voter->is_drained ? "is drained" : NULL;
 }
 

@@ -3,8 +3,9 @@
 import pytest
 
 from ensemble import steps
-from harness import web
+from harness import web, wire as w
 from harness.client import Client
+from harness.data_files import wait_until_logged
 from harness.disk import Disk
 from harness.ensemble import SNAP, Synchronisations
 from harness.processes import run
@@ -92,3 +93,20 @@ def test_a_java_server_joins_a_successor_and_takes_part_in_an_election_where_it_
     load.wait_for_progress()
     steps.assert_nothing_lost(steps.launch(ensemble, leader.sid).settle(), load)
     assert 'Unknown packet type' not in ensemble[1].log()
+
+
+def test_ok_to_stop_counts_the_backlog_of_the_leaders_disk(ours):
+    ensemble = steps.patient([ours] * 3, cfg={'syncLimit': 100000, 'snapCount': None})
+    disks = {member: Disk(member) for member in ensemble}
+    leader, follower = ensemble.start().leader(), ensemble.followers()[0]
+
+    def ask():
+        return run(ours, 'ok-to-stop', follower.config_path, code=None)
+
+    client = Client(follower)
+    wait_until_logged(ensemble)
+    disks[leader].slow_down_log()
+    client.do_all(w.SET_DATA, [w.set_data('/', b'')] * 30000, window=500)  # each sync takes at most 1,000
+    wait_for(lambda: f'server {leader.sid} has a backlog' in ask().stdout, 'a refusal')
+    disks[leader].speed_up()
+    wait_for(lambda: ask().returncode == 0, 'the end of the backlog')

@@ -13,7 +13,7 @@
  *
  * ZK_HANG_FILE names a file: while it exists, fdatasync does not return.
  *
- * ZK_SLOW_FILE names a file: while it exists, fsync takes three seconds.
+ * ZK_SLOW_FILE names a file: while it exists, fsync takes three seconds.  If it is not empty, fdatasync takes one.
  *
  * ZK_DISK_JOURNAL names a file that receives a line for each write to a log and each sync of one: "W OFFSET SIZE PATH",
  * "S 0 0 PATH", or "F 0 0 PATH" for a sync that failed.  From it a test knows what the disk contains after a power cut:
@@ -204,10 +204,13 @@ ssize_t writev(int fd, const struct iovec *vector, int count)
 
 int fdatasync(int fd)
 {
-    const char *hang = getenv("ZK_HANG_FILE");
+    const char *hang = getenv("ZK_HANG_FILE"), *slow = getenv("ZK_SLOW_FILE");
+    struct stat info;
 
     while (hang != NULL && access(hang, F_OK) == 0)
         usleep(20000);
+    if (slow != NULL && stat(slow, &info) == 0 && info.st_size > 0)
+        sleep(1);
     if (must_fail_fd("sync", fd)) {
         note('F', fd, 0, 0);
         errno = EIO;

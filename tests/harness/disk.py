@@ -39,6 +39,10 @@ class Disk:
         """From now on each fsync takes three seconds; the fdatasync of a log is unchanged."""
         self._slow.touch()
 
+    def slow_down_log(self):
+        """Like slow_down, but each fdatasync also takes a second."""
+        self._slow.write_text('log')
+
     def speed_up(self):
         """Ends slow_down."""
         self._slow.unlink()

@@ -337,10 +337,10 @@ static void request_ends_role(sim_t *sim, int variant)
 
 /* ---- disks ---- */
 
-/* When a hung disk causes a handover: once it blocks commits, or else a tick before syncLimit. */
+/* When a hung disk ends the role: once it blocks commits, or else after syncLimit. */
 static int64_t hang_limit_ms(const sim_t *sim)
 {
-    return sim->config.disk_bytes > 0 ? 2500 : 8500;
+    return sim->config.disk_bytes > 0 ? 2500 : 11500;
 }
 
 static void disk_hangs(sim_t *sim, int variant)
@@ -377,9 +377,22 @@ static sim_server_t *hang_briefly(sim_t *sim, sim_server_t *leader)
     return story_leader(sim, 3);
 }
 
-static void next_disk_hangs(sim_t *sim, int variant)
+static void disk_hangs_without_successor(sim_t *sim, int variant)
 {
-    sim_server_t *leader = hang_briefly(sim, begin(sim, variant));
+    sim_server_t *leader = begin(sim, variant), *away = story_follower(sim, 0);
+
+    story_off(sim, away);
+    sim_disk_hang(&leader->disk, sim->now_us + FOR_GOOD_US, 0);
+    story_pass(sim, 25000);
+    if (!sim_server_leads(sim, leader) || !sim_server_serves(sim, leader))
+        sim_fail(sim, "server %" PRId64 " steps down without a successor", leader->sid);
+    story_on(sim, away);
+    expect_successor(sim, leader, 2, 5000);
+}
+
+static void disk_hangs_with_free_memory(sim_t *sim, int variant)
+{
+    sim_server_t *leader = begin(sim, variant);
 
     sim_disk_hang(&leader->disk, sim->now_us + FOR_GOOD_US, 0);
     for (int second = 0; second < 9; second++) {
@@ -406,7 +419,7 @@ static void limit_expires(sim_t *sim, int variant)
     for (int i = 0; i < sim->servers_count; i++) {
         const zk_zab_t *zab = zk_replica_zab(sim->servers[i].replica);
 
-        if (zk_handover_wait_ms(zab, ZK_HANDOVER_HUNG_DISK) == 0 || zk_handover_wait_ms(zab, ZK_HANDOVER_SLOW_DISK) > 0)
+        if (zk_handover_wait_ms(zab, ZK_HANDOVER_SLOW_DISK) == 0 || zk_handover_wait_ms(zab, ZK_HANDOVER_HUNG_DISK) > 0)
             sim_fail(sim, "server %d does not limit exactly the cause of the last handover", i + 1);
     }
     story_hush(sim, false);
@@ -500,8 +513,6 @@ static void disk_is_slow(sim_t *sim, int variant)
     sim_server_t *leader = begin(sim, variant);
 
     story_slow_disk(sim, leader, 150);
-    story_pass(sim, 1500);
-    expect_no_pause(sim, leader);
     expect_successor(sim, leader, 3, 5000);
 }
 
@@ -549,14 +560,15 @@ const story_t sim_stories_handovers[] = {
      request_ends_role, 1},
     {"disk lags", "a leader keeps its role while the followers commit without its disk", "harmless_disk_ends_lead",
      impatient, disk_delays_nothing, 2},
-    {"disk hangs", "a leader whose disk hangs hands over before syncLimit", "hung_leader_keeps_role", all_know,
-     disk_hangs, 2},
-    {"disk blocks", "... sooner if commits wait for that disk", "hung_leader_keeps_role", little_memory, disk_hangs, 2},
-    {"hangs again", "the next leader with a hung disk serves until syncLimit", "leaders_take_turns", all_know,
-     next_disk_hangs, 2},
-    {"blocks again", "... unless commits wait for that disk", "limit_blocks_commits", little_memory, next_disk_blocks,
+    {"disk hangs", "a leader whose disk hangs commits until syncLimit, and then steps down", "hung_leader_stays",
+     all_know, disk_hangs_with_free_memory, 2},
+    {"disk needed", "... but only if the others are a quorum", "needed_leader_leaves", all_know,
+     disk_hangs_without_successor, 2},
+    {"disk blocks", "it hands over if commits wait for that disk", "slow_leader_keeps_role", little_memory, disk_hangs,
      2},
-    {"hangs later", "... or ten minutes have passed", "successor_ignores_cause", all_know, limit_expires, 1},
+    {"blocks again", "... as does the next leader", "limit_blocks_commits", little_memory, next_disk_blocks, 2},
+    {"hangs later", "all voters limit such handovers for ten minutes", "successor_ignores_cause", little_memory,
+     limit_expires, 1},
     {"all disks", "disks that hang and are slow together cause no handover", "disks_not_compared", impatient,
      disks_together, 2},
     {"slow epoch", "a handover succeeds although all disks save the epoch slowly", "saved_epoch_times_out", all_know,

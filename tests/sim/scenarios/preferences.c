@@ -249,6 +249,12 @@ static void commanded(sim_t *sim, int variant)
     expect_change(&run, 55, 3);
 }
 
+static void little_memory(sim_config_t *config)
+{
+    defaults(config);
+    config->disk_bytes = 1000;
+}
+
 static void left_for_disk(sim_t *sim, int variant)
 {
     preference_run_t run = begin(sim, "3", "3", "3");
@@ -316,7 +322,8 @@ const story_t sim_stories_preferences[] = {
     {"pref unfit", "a drained or full voter does not take over", "preference_ignores_drain", defaults, unfit, 2},
     {"pref command", "an operator's handover lasts until a restart or a new setting", "preference_undoes_command",
      defaults, commanded, 2},
-    {"pref disk", "a handover for the disk lasts ten minutes", "preference_undoes_disk", defaults, left_for_disk, 1},
+    {"pref disk", "a handover for the disk lasts ten minutes", "preference_undoes_disk", little_memory,
+     left_for_disk, 1},
     {"pref slow", "a preference waits while all disks are slow", "preference_ignores_latency", defaults, slow_disks, 1},
     {"pref blocked", "... and while a member could not connect", "preference_ignores_probes", defaults, unreachable, 2},
     {"pref idle", "one slow write does not block a preference", "slow_write_never_expires", defaults, idle, 2},
