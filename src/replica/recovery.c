@@ -209,6 +209,7 @@ static bool describe_ancestry(void *baton, int64_t from, zk_ancestry_t *ancestry
         return false;
     zk_znode_stat_persisted(root, &stat);
     *ancestry = (zk_ancestry_t){.created = (uint32_t)stat.cversion, .deleted = (uint32_t)stat.cversion};
+    ancestry->znodes = (uint32_t)zk_tree_count(zk_replica_tree(baton));
     for (const zk_znode_t *child = zk_znode_first_child(root); child != NULL; child = zk_znode_next_sibling(child)) {
         zk_znode_stat_persisted(child, &stat);
         if (stat.czxid <= 0) /* built in */

@@ -7,7 +7,9 @@
  *
  *   the learner                                                           verdict
  *   agrees where the leader's DIFF or TRUNC continues                     accept
- *   differs, or has data that no quorum has acknowledged, and
+ *   has no client's znode                                                 accept only a snapshot
+ *   differs, was refused by this leader, or has data that no quorum has
+ *     acknowledged, and
  *     the leader is not known to have the last write of its clients       refuse
  *   otherwise                                                             accept only a snapshot
  *
@@ -24,8 +26,15 @@
 enum { ZK_POINT_BYTES = 12, ZK_POINTS_MAX = 64, ZK_POINTS_DIGEST_BYTES = 9 };
 
 typedef struct zk_points {
-    char bytes[(ZK_POINTS_MAX + 4) * ZK_POINT_BYTES + ZK_POINTS_DIGEST_BYTES];
+    char bytes[(ZK_POINTS_MAX + 7) * ZK_POINT_BYTES + ZK_POINTS_DIGEST_BYTES];
 } zk_points_t;
+
+/* One side's data, for the operator who has to choose. */
+typedef struct zk_data_summary {
+    uint32_t znodes; /* 0: not known */
+    int64_t write_zxid;
+    uint32_t write_s; /* since 1970; 0: not known, and the last write may be earlier than write_zxid */
+} zk_data_summary_t;
 
 /* What a learner has found out about one leader, on all its connections. */
 typedef struct zk_evidence {
@@ -40,6 +49,8 @@ typedef struct zk_evidence {
     bool trees_agree;  /* at `offered` */
     bool had_tree;     /* the leader once had the learner's present tree */
     bool lacks_write;  /* the leader certainly lacks the learner's last write */
+    bool was_refused;  /* the leader has refused to follow a server with the learner's history */
+    zk_data_summary_t leader;
 } zk_evidence_t;
 
 typedef enum zk_sync_verdict {
@@ -52,6 +63,9 @@ typedef enum zk_sync_verdict {
 /* Describe the history up to ZXID in POINTS, for a learner with FEATURES.  LOGGED is used if it is that point. */
 zk_str_t zk_common_points(const zk_zab_t *zab, int64_t zxid, const zk_point_t *logged, uint32_t features,
                           zk_points_t *points);
+
+/* A summary of this server's data. */
+zk_data_summary_t zk_common_point_summary(const zk_zab_t *zab);
 
 /* The point of PAYLOAD, a record from the log.  Allocates in ARENA. */
 zk_point_t zk_common_point_of_record(int64_t zxid, const zk_blob_t *payload, zk_arena_t *arena);

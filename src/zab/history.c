@@ -11,6 +11,7 @@
 
 enum {
     FIRST_CAPACITY = 64,
+    TXN_TIME_OFFSET = 20,
     TXN_HEADER_BYTES = 32 /* of a payload */
 };
 
@@ -51,6 +52,7 @@ void zk_zab_history_reset(zk_zab_history_t *history, int64_t zxid)
     history->base = zxid;
     history->dropped = (zk_history_end_t){.last.mark.zxid = zxid, .write.mark.zxid = zxid};
     memset(&history->past, 0, sizeof(history->past));
+    memset(&history->origin, 0, sizeof(history->origin));
     history->marks_count = 0;
 }
 
@@ -106,10 +108,23 @@ static void add_mark(zk_zab_history_t *history, int64_t zxid, zk_str_t payload)
     history->marks[at] = zk_zab_history_mark(zxid, payload);
 }
 
+static zk_point_t make_point(int64_t zxid, zk_str_t payload, zk_tree_state_t tree)
+{
+    int64_t wall_ms = zk_str_size(payload) < TXN_HEADER_BYTES ? 0 : (int64_t)zk_get_u64(payload.data + TXN_TIME_OFFSET);
+
+    return (zk_point_t){zk_zab_history_mark(zxid, payload), true, tree, wall_ms};
+}
+
 static zk_point_t point_of(const zk_proposal_t *proposal)
 {
-    return (zk_point_t){zk_zab_history_mark(proposal->zxid, zk_zab_history_bytes(proposal->payload)), true,
-                        proposal->tree};
+    return make_point(proposal->zxid, zk_zab_history_bytes(proposal->payload), proposal->tree);
+}
+
+void zk_zab_history_offer_origin(zk_zab_history_t *history, int64_t zxid, zk_tree_state_t tree)
+{
+    if (tree.is_known &&
+        (!history->origin.tree.is_known || zk_zxid_epoch(zxid) == 0 || zxid < history->origin.mark.zxid))
+        history->origin = (zk_point_t){.mark.zxid = zxid, .tree = {.digest = tree.digest, .is_known = true}};
 }
 
 static void extend(zk_history_end_t *end, zk_point_t point, zk_str_t payload)
@@ -127,7 +142,7 @@ void zk_zab_history_add_past(zk_zab_history_t *history, int64_t zxid, zk_str_t p
         return;
     if (zxid != past->last.mark.zxid + 1)
         past->write = (zk_point_t){.mark.zxid = zxid - 1}; /* the gap may hide one */
-    extend(past, (zk_point_t){.mark = zk_zab_history_mark(zxid, payload), .has_crc = true}, payload);
+    extend(past, make_point(zxid, payload, (zk_tree_state_t){.is_known = false}), payload);
     add_mark(history, zxid, payload);
     if (zxid == history->base) {
         past->last.tree = history->dropped.last.tree;

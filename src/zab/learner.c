@@ -269,10 +269,12 @@ static void connect_again(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 static void refuse(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
     const zk_evidence_t *evidence = &zab->learner.evidence;
-    zk_vote_t vote;
+    zk_vote_t vote = {.zxid = 0};
     /* The votes for a leader name its own epoch once it serves. */
     bool serves = zk_election_is_decided(zab->election, &vote) && vote.peer_epoch == zab->learner.epoch;
 
+    if (!serves) /* this server may win the next election, and must not overwrite that one */
+        zab->refused_zxid = vote.zxid;
     zk_standing_refuse_leader(zab,
                               evidence->different > evidence->equal
                                   ? "the two servers hold different transactions"

@@ -1,0 +1,74 @@
+"""Tests that a refusal to follow a leader never lets the lesser data win."""
+
+import re
+import shutil
+
+import pytest
+
+from ensemble import steps
+from ensemble.steps import create, files_of, launch, run_alone
+from harness.client import Client
+from harness.data_files import logs, snapshots
+from harness.processes import run
+from harness.trees import same_tree
+from harness.waiting import wait_for
+
+
+def restore_to_one_member_after_a_trial(ours, *left):
+    """Server 1 gets the newest files of an old ensemble. The others have created and deleted /test, and have LEFT."""
+    old, new = steps.patient([ours] * 3), steps.patient([ours] * 3)
+    for number in range(3):
+        offset = old[1].log_size()
+        create(launch(old, 1, 2).settle()[1], f'/app{number}', f'/app{number}/a')
+        if number > 0:
+            old[1].wait_for_log('Snapshot taken', offset)
+        old.kill_all()
+    client = Client(new.start()[1])
+    client.delete(client.create('/test'))
+    create(new[1], *left)
+    same_tree(new)
+    for member in new.followers() + [new.leader()]:
+        member.stop()
+    shutil.rmtree(files_of(new[1]))
+    files_of(new[1]).mkdir()
+    for file in snapshots(old[1])[-1], logs(old[1])[-1]:
+        shutil.copy(file, files_of(new[1]))
+    return new
+
+
+def test_members_without_a_znode_accept_restored_data(ours):
+    ensemble = launch(restore_to_one_member_after_a_trial(ours), 1, 2).settle()
+    assert '/app2/a' in same_tree(launch(ensemble, 3).settle())
+
+
+def test_a_refused_leader_keeps_its_data_and_the_message_compares_both_sides(ours):
+    ensemble = restore_to_one_member_after_a_trial(ours, '/left')
+    launch(ensemble, 1, 2)[2].wait_for_log('refuses to follow server 1')
+    ensemble[1].kill()
+    launch(ensemble, 3).settle()
+    if ensemble.leader().sid != 2:
+        run(ours, 'handover', '2', ensemble[3].config_path)
+    Client(ensemble.settle()[2]).delete('/left')  # now the trees alone do not show that the histories differ
+    launch(ensemble, 1)
+    wait_for(lambda: ensemble[1].role() or 'Refusal: ' in ensemble[1].word('srvr'), 'the decision', ignore=OSError)
+    health = ' '.join(run(ours, 'health', ensemble[1].config_path, code=1).stdout.split())
+    sides = dict(re.findall(r'discards that of server (\d) \((\d+) znodes, last write 0x\w+ at 2', health))
+    assert int(sides['1']) - int(sides['2']) == 6
+    assert list(files_of(ensemble[1]).glob('*.superseded')) == []
+
+
+@pytest.mark.parametrize('restarts', [0, 2])
+def test_a_late_member_with_the_same_initial_snapshot_joins(ours, restarts):
+    ensemble = steps.patient([ours] * 3)
+    run_alone(ensemble[1], lambda client: client.create('/app'))
+    run_alone(ensemble[1], lambda _: wait_for(lambda: len(snapshots(ensemble[1])) > 1, 'the snapshot of the start'))
+    for file in set(files_of(ensemble[1]).iterdir()) - {snapshots(ensemble[1])[-1]}:
+        file.unlink()
+    for sid in 2, 3:
+        shutil.copytree(files_of(ensemble[1]), files_of(ensemble[sid]))
+    steps.create_many(launch(ensemble, 1, 2).settle()[2], 600)
+    for _ in range(restarts):
+        ensemble.kill_all()
+        offset = ensemble[2].log_size()
+        launch(ensemble, 1, 2).settle()[2].wait_for_log('Snapshot taken', offset)
+    assert '/app' in same_tree(launch(ensemble, 3).settle())
