@@ -26,13 +26,23 @@ def start_part(server, packages, selection, home, *options):
     """Each part has its own network, because the suite uses fixed ports."""
     network.enter_new()
     cleanup.show_on_failure(home + '/servers.log')
-    variables = environment(PATH='%s:%s' % (ADAPTER, os.environ['PATH']), PYTHONPATH=packages, TMPDIR=home, CI='true',
+    variables = environment(PATH='%s:%s' % (ADAPTER, os.environ['PATH']), PYTHONPATH='%s:%s' % (packages, ADAPTER),
+                            TMPDIR=home, CI='true',
                             ZKSERVER=server, ZKSERVER_LOG=home + '/servers.log', ZOOKEEPER_CLASSPATH='unused',
                             ZOOKEEPER_VERSION='3.9.5', **PATIENT_LEADER)
     return spawn(sys.executable, '-m', 'pytest', '-c', os.devnull, '--rootdir', packages, '-o', 'cache_dir=%s/cache' % home,
-                 '-q', '-rA', '--tb=short', '--show-capture=no', '--disable-warnings', '--timeout=180', *options,
+                 '-q', '-rA', '--tb=short', '--show-capture=no', '--disable-warnings', '--timeout=180', '-p', 'exit_codes', *options,
                  '-k', '(%s) and not (%s)' % (selection, ' or '.join(EXCLUDED)), packages / 'kazoo/tests',
                  env=variables, cwd=home, log=home + '/pytest.log')
+
+
+def wait_for_part(process, home, seconds):
+    """Returns the exit code of a part. Fails if one of its servers has crashed."""
+    code = wait_for_exit(process, seconds)
+    for word in Path(home, 'exit-codes').read_text().split():
+        crashes.check(int(word))
+    assert crashes.find('') is None
+    return code
 
 
 def test_the_suite_of_kazoo(ours):
@@ -40,9 +50,8 @@ def test_the_suite_of_kazoo(ours):
     packages, passed = fetching.from_pypi(ADAPTER / 'requirements.txt'), set()
     parts = [(selection, cleanup.folder()) for selection in (*PARTS, 'not (%s)' % ' or '.join(PARTS))]
     for part, process in [(part, start_part(ours, packages, *part)) for part in parts]:
-        if wait_for_exit(process, 600) != 0:
+        if wait_for_part(process, part[1], 600) != 0:
             warnings.warn('repeating: %s' % re.findall(r'(?m)^(?:FAILED|ERROR) \S+', Path(process.log_path).read_text()))
-            assert wait_for_exit(start_part(ours, packages, *part, '--last-failed'), 300) == 0
+            assert wait_for_part(start_part(ours, packages, *part, '--last-failed'), part[1], 300) == 0
         passed.update(re.findall(r'(?m)^PASSED (.*)', Path(process.log_path).read_text()))
     assert len(passed) == PASSING
-    assert crashes.find('') is None

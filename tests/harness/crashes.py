@@ -13,6 +13,7 @@ _CRASH_MESSAGE = re.compile('|'.join([
     SANITIZER_REPORT.pattern,
     r': assertion failed: ',
     r'Segmentation fault|core dumped',  # a shell
+    r'code=(?:killed|dumped), status=\d+/(?:SEGV|BUS|FPE|ILL|SYS)',  # systemd, whose watchdog sends SIGABRT
     r'wine: Unhandled ',
     r'\(ours\) has ended, exit code',  # Server.assert_alive
 ]))
@@ -21,6 +22,7 @@ _SIGNALS = (signal.SIGABRT, signal.SIGBUS, signal.SIGFPE, signal.SIGILL, signal.
 _SIGNAL_OF_CODE = {code: number for number in _SIGNALS for code in (-number, 128 + number)}
 
 _processes = weakref.WeakSet()
+servers = weakref.WeakSet()  # the processes of our servers whose exit no test has requested or awaited
 _evidence = []
 
 
@@ -57,4 +59,5 @@ def find(failure):
             check(output=read() or '')
             with contextlib.suppress(OSError):
                 check(output=Path(path).read_text(errors='replace'))
-    return _evidence[0] if _evidence else None
+    exits = ['a server exited with code %d' % process.returncode for process in list(servers) if process.poll()]
+    return next(iter(_evidence + exits), None)

@@ -111,6 +111,9 @@ class Ensemble:
         for _ in range(2 if any(m.is_java for m in self) else 0):
             with contextlib.suppress(AssertionError):
                 return self._start(leader, PATIENCE / 2)
+            for member in self:
+                if member.proc is not None and not member.is_java:
+                    member.assert_alive()
             self.kill_all()
         return self._start(leader, PATIENCE)
 

@@ -4,29 +4,70 @@ The list has one line per test, with three tab-separated fields: the test ID, "r
 the first line of the failure.
 """
 
+import queue
+import subprocess
+import traceback
 from pathlib import Path
 
 import pytest
+from kazoo.exceptions import LockTimeout, OperationTimeoutError
+from kazoo.handlers.threading import KazooTimeoutError
 
-from harness import crashes
+from harness import crashes, options
+from harness.waiting import WaitTimeout
 
 RETRY = 'retry'
-CHECKERS = {Path(__file__).with_name(name) for name in ('load.py', 'trees.py')}
+TIMEOUTS = (WaitTimeout, TimeoutError, subprocess.TimeoutExpired, queue.Empty, KazooTimeoutError, OperationTimeoutError,
+            LockTimeout)
+# Every failure in these files is a finding, even a timeout: a checker may wait for the correct result.
+CHECKERS = {Path(options.TESTS, name) for name in (
+    'harness/load.py', 'harness/trees.py', 'ensemble/counters.py', 'ensemble/history.py', 'operations/ledger.py',
+    'operations/steps.py')}
+# The directories and files that are not about data or consensus. In all others, including new ones, only a timeout is retried.
+INTERFACE_TESTS = (
+    *(f'tests/{directory}/' for directory in (
+        'audit', 'bench', 'cli', 'console', 'embedding', 'incidents', 'manual', 'scripts', 'security', 'systems', 'terminal',
+        'testserver', 'tutorials')),
+    *(f'tests/{directory}/test_{name}.py' for directory, names in {
+        'admin': 'alerts commands counters http jmx_exporter monitoring prometheus shedding',
+        'applications': 'bindings kazoo python_suites',
+        'conformance': 'fairness limits paused_connections throttle words',
+        'packages': 'archive container install_verb',
+        'windows': 'chinese downloads logins mistakes pages pause quickstart rights secured selftest stores tutorial watchdog',
+    }.items() for name in names.split()))
+
+
+def is_timeout(error):
+    if isinstance(error, pytest.fail.Exception):  # pytest-timeout has no exception class
+        return str(error).startswith('Timeout ')
+    return isinstance(error, TIMEOUTS)
+
+
+def with_context(error):
+    """Yields ERROR and the exceptions that it replaced, for example in a `finally` block."""
+    while error is not None:
+        yield error
+        error = error.__context__
+
+
+def is_finding(error):
+    return any(Path(frame.f_code.co_filename) in CHECKERS for frame, _ in traceback.walk_tb(error.__traceback__))
 
 
 def decide(item, call, report):
     """Returns RETRY, or the reason why a successful retry would not excuse this failure."""
-    if mark := item.get_closest_marker('no_retry'):
-        return mark.args[0] if mark.args else mark.kwargs.get('reason', 'marked no_retry')
     if evidence := crashes.find(report.longreprtext + report.capstdout + report.capstderr):
         return 'crash or sanitizer report: ' + evidence
-    if call.excinfo and any(entry.path in CHECKERS for entry in call.excinfo.traceback):
-        return 'checks for lost writes'
-    if 'Failed: Timeout >' in report.longreprtext:
-        return 'exceeded its time limit'
+    if mark := item.get_closest_marker('no_retry'):
+        return mark.args[0] if mark.args else mark.kwargs.get('reason', 'marked no_retry')
+    errors = list(with_context(call.excinfo and call.excinfo.value))
+    if any(map(is_finding, errors)):
+        return 'found by a checker'
     if report.when == 'teardown':  # the cause may be any test that shares the fixture
         return 'failed in teardown'
-    return RETRY
+    if item.nodeid.startswith(INTERFACE_TESTS) or (errors and all(map(is_timeout, errors))):
+        return RETRY
+    return 'not a timeout'
 
 
 def first_line(report):

@@ -39,7 +39,11 @@ def run(*command, code=0, input=None, text=True, merged=False, seconds=PATIENCE,
         input = input.encode('utf-8', 'surrogateescape')
     popen.setdefault('stdout', subprocess.PIPE)
     popen.setdefault('stderr', subprocess.STDOUT if merged else subprocess.PIPE)
-    done = subprocess.run(command, input=input, timeout=seconds, **popen)
+    try:
+        done = subprocess.run(command, input=input, timeout=seconds, **popen)
+    except subprocess.TimeoutExpired as timeout:
+        crashes.check(output=((timeout.stdout or b'') + (timeout.stderr or b'')).decode('utf-8', 'replace'))
+        raise
     out, err = ((part or b'').decode('utf-8', 'surrogateescape') for part in (done.stdout, done.stderr))
     crashes.check(done.returncode, out[-20000:] + err)
     if code is not None and done.returncode != code:

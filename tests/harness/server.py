@@ -173,6 +173,7 @@ class Server:
         """Starts the process, as KIND from now on, and does not wait until it serves. KEEP_CONFIG leaves zoo.cfg as the
         test or the server has written it."""
         assert not self.alive(), '%s runs already' % self
+        self._reap()
         self.kind = kind or self.kind
         if not keep_config:
             self.write_config()
@@ -183,6 +184,8 @@ class Server:
                 env=processes.environment(**{'JAVA_TOOL_OPTIONS': None, **variables, **self.env}),
                 start_new_session=self.is_windows)
         crashes.watch(self.proc)
+        if not self.is_java:
+            crashes.servers.add(self.proc)
         return self
 
     def start(self, kind=None, keep_config=False):
@@ -242,7 +245,10 @@ class Server:
         return code
 
     def _reap(self):
-        code = self.proc and processes.kill(self.proc)
+        if self.proc is None:
+            return None
+        code = processes.kill(self.proc)
+        crashes.servers.discard(self.proc)
         self.proc = None
         if not self.is_java:
             self._crash = self._crash or crashes.signal_of(code)
@@ -255,6 +261,7 @@ class Server:
     def _end(self):
         self._reap()
         log = self.log()
+        crashes.check(output=log)
         found = crashes.SANITIZER_REPORT.search(log)
         assert not found, log[found.start():found.start() + 6000]
         assert not self._crash, '%s crashed with %s:\n%s' % (self, self._crash, log[-3000:])

@@ -45,6 +45,13 @@ def test_a_wait_that_ends_names_what_it_saw():
         wait_for_value(lambda: 1, 2, 'the count', seconds=0)
 
 
+def test_the_start_of_a_mixed_ensemble_is_not_repeated_after_our_server_has_exited(ours, java):
+    ensemble = Ensemble([java, ours, ours])
+    ensemble[2].prefix = ['sh', '-c', 'mkdir exited && exit 3; exec "$@"', 'sh']
+    with pytest.raises(AssertionError, match='exit code 3'):
+        ensemble.start()
+
+
 @pytest.mark.root
 def test_a_cut_drops_packets_until_it_is_healed(ours):
     hosts = network.Hosts(3)

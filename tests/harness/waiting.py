@@ -5,6 +5,10 @@ import time
 PATIENCE = 120
 
 
+class WaitTimeout(AssertionError):
+    """A condition has not become true in time."""
+
+
 def wait_for(condition, what, seconds=PATIENCE, ignore=()):
     """Returns the first true result of CONDITION(). Exceptions of the types IGNORE count as false.
 
@@ -20,7 +24,7 @@ def wait_for(condition, what, seconds=PATIENCE, ignore=()):
         except ignore as caught:
             fault = caught
         if is_late:
-            raise AssertionError('waited %d s for %s' % (seconds, what() if callable(what) else what)) from fault
+            raise WaitTimeout('waited %d s for %s' % (seconds, what() if callable(what) else what)) from fault
         time.sleep(pause)
         pause = min(0.1, pause * 1.5)
 

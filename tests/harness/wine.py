@@ -48,10 +48,13 @@ def run(*words, code=0, merged=False, **more):
     the program leaves behind."""
     __tracebackhide__ = True
     with tempfile.TemporaryFile() as out, tempfile.TemporaryFile() as err:
-        done = processes.run(*command(*words), code=None, stdout=out, stderr=out if merged else err, **more)
-        done.stdout, done.stderr = (os.pread(file.fileno(), os.fstat(file.fileno()).st_size, 0)
-                                    .decode('utf-8', 'replace').replace('\r', '') for file in (out, err))
-    crashes.check(output=done.stdout[-20000:] + done.stderr)
+        try:
+            done = processes.run(*command(*words), code=None, stdout=out, stderr=out if merged else err, **more)
+        finally:  # a program that has crashed may hang in wine's debugger
+            stdout, stderr = (os.pread(file.fileno(), os.fstat(file.fileno()).st_size, 0)
+                              .decode('utf-8', 'replace').replace('\r', '') for file in (out, err))
+            crashes.check(output=stdout[-20000:] + stderr)
+    done.stdout, done.stderr = stdout, stderr
     assert code in (None, done.returncode), '%s\n%s%s' % (words, done.stdout[-3000:], done.stderr[-3000:])
     return done
 

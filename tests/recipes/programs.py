@@ -12,7 +12,7 @@ from subprocess import PIPE
 from harness import cleanup, programs, wire
 from harness.processes import need, spawn, wait_for_exit
 from harness.server import JARS, JAVA_CLASSPATH, command_of
-from harness.waiting import PATIENCE
+from harness.waiting import PATIENCE, WaitTimeout
 
 HERE = Path(__file__).parent
 EXCLUSIVE, READ, WRITE, ELECTION = range(4)
@@ -30,7 +30,8 @@ class Dialogue:
 
     def words(self, *words):
         self.process.stdin.write(' '.join(map(str, words)).encode() + b'\n')
-        assert select.select([self.process.stdout], [], [], PATIENCE)[0], 'no answer to %r' % (words,)
+        if not select.select([self.process.stdout], [], [], PATIENCE)[0]:
+            raise WaitTimeout('no answer to %r' % (words,))
         answer = self.process.stdout.readline().decode().split()
         assert answer, 'the program has ended'
         return answer

@@ -4,6 +4,7 @@ import base64
 import collections
 import hashlib
 import os
+import re
 import signal
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
@@ -11,13 +12,14 @@ from pathlib import Path
 from subprocess import TimeoutExpired
 from typing import NamedTuple
 
-from harness import cleanup
+from harness import cleanup, crashes
 from harness.processes import spawn
 from harness.server import JAVA_FOR_SHORT_RUNS
 
 HERE = Path(__file__).resolve().parent
 JVMS_AT_A_TIME = 2
 JVM_SECONDS = 1000
+CRASH = re.compile('# crashed with signal |' + crashes.SANITIZER_REPORT.pattern)  # Server.java writes the first
 OWN_NETWORK = ('unshare', '-n', 'sh', '-c', 'ip link set lo up && exec "$@"', '-')
 SUPER_USER = 'super:' + base64.b64encode(hashlib.sha1(b'super:test').digest()).decode()
 # Classes that need a JVM of their own, with these options.
@@ -123,6 +125,10 @@ class Run:
     def _run_batches(self, batches):
         with ThreadPoolExecutor(JVMS_AT_A_TIME) as pool:
             list(pool.map(self._run_batch, batches))
+        for log in self.folder.rglob('*.log'):
+            text = log.read_text(errors='replace')
+            found = CRASH.search(text)
+            assert not found, '%s:\n%s' % (log, text[max(0, found.start() - 2000):found.end() + 4000])
 
     def _last_attempts(self, selections):
         cases = {}
@@ -136,7 +142,8 @@ class Run:
     def play(self, selections):
         """Returns the Cases by class and name, for the first and for the last attempt.
 
-        Cases in one JVM share system properties and static fields, so those that fail are repeated in a new one."""
+        Cases in one JVM share system properties and static fields, so those that fail are repeated in a new one.
+        A crash or a sanitizer report fails the run before that."""
         self._run_batches(_batches(selections))
         first = self._last_attempts(selections)
         failed = collections.defaultdict(set)

@@ -75,3 +75,13 @@ def test_cases_fail_with_a_broken_server(paths):
     server.chmod(0o755)
     _, last = suites.Run(paths, {'BIN': str(server.parent)}).play(named('StatTest'))
     assert {case.outcome for case in last.values()} == {'failed'}
+
+
+@pytest.mark.parametrize('crash, message', [('kill -SEGV $$', 'crashed with signal 11'),
+                                            ('echo WARNING: ThreadSanitizer; exit 66', 'ThreadSanitizer')], ids=['signal', 'report'])
+def test_a_second_attempt_does_not_excuse_a_crash(paths, ours, folder, crash, message):
+    server = Path(folder, 'zkserver')
+    server.write_text(f'#!/bin/sh\nif mkdir {folder}/crashed; then {crash}; fi\nexec {ours} "$@"\n')
+    server.chmod(0o755)
+    with pytest.raises(AssertionError, match=message):
+        suites.Run(paths, {'BIN': folder}).play([named('StatTest')[0]._replace(only='testBasic')])

@@ -103,7 +103,7 @@ public final class Runner implements TestExecutionListener {
         }
     }
 
-    private static synchronized void append(Path file, String text) {
+    static synchronized void append(Path file, String text) {
         try {
             Files.writeString(file, text, CREATE, APPEND);
         } catch (IOException e) {
