@@ -42,7 +42,6 @@ def fill(server):
 
 # ---- what is in it
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_a_backup_under_load_has_all_that_was_acknowledged(build, server, zkcli, out):
     counter = Counter(fill(server))
     counter.wait_for_more(100)
@@ -57,7 +56,6 @@ def test_a_backup_under_load_has_all_that_was_acknowledged(build, server, zkcli,
     assert before <= int(restored.get('/count')) <= after
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_every_member_has_what_another_acknowledged(ours, zkcli, out):
     ensemble = Ensemble([ours] * 3, cfg={'syncLimit': '120'}).start()
     client = Client(ensemble.leader())

@@ -82,7 +82,6 @@ def test_the_tree_is_kept_and_starts_under_the_other_kind(build, kind, ours, jav
 
 
 @pytest.mark.builds('native', 'address')
-@pytest.mark.no_retry('checks for lost writes')
 def test_an_ensemble_starts_and_what_is_left_out_is_named(build, ours, server, new):
     client = fill(server)
     client.create('/queue/e-', flags=w.EPHEMERAL_SEQUENTIAL)

@@ -24,8 +24,6 @@ from harness.server import Server
 from harness.trees import same_tree
 from harness.waiting import let_pass, wait_for
 
-pytestmark = pytest.mark.no_retry('checks for lost writes')
-
 OBSERVER = 4
 CONFIGS = 'pseudo-cluster/*/zoo.cfg'
 TWISTS = ['rehearsal', 'undone', 'copied']

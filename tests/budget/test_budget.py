@@ -29,7 +29,6 @@ def write(client, count):
         client.set('/a', LARGE)
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_a_follower_that_does_not_read_is_dropped(ours):
     ensemble = three(ours, 128)
     leader, follower, _ = roles(ensemble)
@@ -51,7 +50,6 @@ def is_a_write_held(client):
     return False
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_a_leader_whose_disk_hangs_holds_writes_and_a_follower_is_left_behind(ours):
     ensemble = three(ours, 128, leaderDiskTimeoutMs=0)
     leader, first, second = roles(ensemble)

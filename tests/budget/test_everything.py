@@ -3,8 +3,6 @@
 import itertools
 import os
 
-import pytest
-
 from budget.crowd import Crowd
 from budget.limited import LARGE, assert_alive, assert_same_tree, three
 from harness import certificates, jaas, options, web
@@ -29,7 +27,6 @@ def member_in(ensemble, role):
     return wait_for(lambda: next((m for m in assert_alive(ensemble) if m.role() == role), None), 'a ' + role)
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_no_server_ends_and_no_write_is_lost(ours, folder):
     seconds, turns = options.size((20, 3), (600, 24))
     authority = certificates.make(folder)

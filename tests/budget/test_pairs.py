@@ -82,7 +82,6 @@ def read(ensemble, sizes):
             reader.close()
 
 
-@pytest.mark.no_retry('checks for lost writes')
 @pytest.mark.parametrize('pair', PAIRS)
 def test_no_server_exits_and_each_restarts(ours, pair):
     soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)

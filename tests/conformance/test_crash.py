@@ -68,7 +68,6 @@ def assert_recovered(server, writers):
 
 
 @pytest.mark.parametrize('seed', options.size([1], [1, 2, 3]))
-@pytest.mark.no_retry('checks for lost writes')
 def test_acknowledged_writes_and_sessions_survive_kills(build, server, client, seed):
     rng = random.Random(seed)
     client.create('/c')

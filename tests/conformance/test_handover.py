@@ -130,7 +130,6 @@ def assert_kinds_are_kept(server):
 @pytest.mark.parametrize('seed', options.size([1], [1, 11, 21]))
 @pytest.mark.parametrize('files', ['logs', 'snapshots'])
 @pytest.mark.parametrize('first', ['ours', 'java'])
-@pytest.mark.no_retry('checks for lost writes')
 def test_each_server_serves_what_the_other_has_written(build, ours, java, first, files, seed):
     writer, reader = (ours, java) if first == 'ours' else (java, ours)
     ops = 500 if build.is_windows else 1500

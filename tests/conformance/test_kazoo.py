@@ -1,7 +1,6 @@
 """Tests that kazoo and its recipes see the same on our server as on Java's."""
 
 import functools
-import re
 
 import pytest
 
@@ -31,12 +30,7 @@ def transcript(server, scenario):
     return stage.lines
 
 
-def with_marks(scenario):
-    is_exclusive = re.search('_lock|readers_share|semaphore|election|lease', scenario.__name__)
-    return pytest.param(scenario, marks=pytest.mark.no_retry('checks mutual exclusion') if is_exclusive else ())
-
-
 @pytest.mark.builds('native', 'windows')
-@pytest.mark.parametrize('scenario', [with_marks(each) for each in scenarios_of(kazoo_scenarios, kazoo_recipes)])
+@pytest.mark.parametrize('scenario', scenarios_of(kazoo_scenarios, kazoo_recipes))
 def test_kazoo_sees_what_it_sees_on_javas_server(our_server, java_server, scenario):
     assert transcript(our_server, scenario) == transcript(java_server, scenario)

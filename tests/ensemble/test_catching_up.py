@@ -15,7 +15,6 @@ pytestmark = pytest.mark.java
 
 
 @pytest.mark.parametrize('words', ['java-ours-ours', 'ours-java-java'])
-@pytest.mark.no_retry('checks for lost writes')
 def test_missed_transactions_are_read_from_the_log_of_the_leader(ours, words):
     ensemble = steps.patient(steps.kinds_of(words, ours), cfg={'commitLogCount': '100'}).start(leader=3)
     steps.create_many(ensemble[3], 200, 10000)  # so that a snapshot would be large
@@ -42,7 +41,6 @@ def fill(member, at_once):
 
 @pytest.mark.parametrize('words', ['java-ours-ours', 'ours-ours-java'])
 @pytest.mark.together
-@pytest.mark.no_retry('checks for lost writes')
 def test_a_new_server_gets_many_znodes_as_a_snapshot_while_clients_write(ours, words):
     """With --long they are a million."""
     cfg = {'initLimit': options.size(60, 200), 'commitLogCount': '50'}

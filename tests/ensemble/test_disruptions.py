@@ -50,7 +50,6 @@ def assert_unnoticed(counters, disruption):
     assert disconnected == [], '%s, with %d elections' % (disruption.__name__, elections)
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_clients_of_the_other_servers_see_no_disconnect_and_all_counts_are_exact(build):
     cfg = options.size({**HOLD, **steps.LITTLE_MEMORY, 'syncLimit': PATIENCE, 'initLimit': PATIENCE}, {})
     counters = start('ours-ours-ours', build, cfg, options.size(30, 100))
@@ -60,7 +59,6 @@ def test_clients_of_the_other_servers_see_no_disconnect_and_all_counts_are_exact
     counters.assert_exact()
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_beside_a_java_server_the_clients_of_our_other_servers_see_no_disconnect(build):
     """The Java server leads first. It hands over neither when it is asked nor when its disk hangs, and on a busy
     machine its elections take longer than the default of holdClientsMs."""

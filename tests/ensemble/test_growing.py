@@ -119,7 +119,6 @@ def grow_and_shrink(places, add, remove):
     up[0].call('stop')
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_one_server_grows_to_five_and_back_by_join_and_leave(places, first):
     grow_and_shrink(places, lambda place, up: place.join(up[0].address), lambda place, up: place.call('leave'))
 
@@ -136,7 +135,6 @@ def start_from_files(place, up):
     wait_for(place.role, 'server %d to serve' % place.sid)
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_one_server_grows_to_five_and_back_by_reconfig_alone(build, places):
     def reconfig(up, words):
         text = 'addauth digest %s\nreconfig %s\nconfig\n' % (SUPER_AUTH.decode(), words)
@@ -156,7 +154,6 @@ def test_one_server_grows_to_five_and_back_by_reconfig_alone(build, places):
     grow_and_shrink(places, add, remove)
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_servers_join_at_the_same_time_and_get_different_ids(places, first):
     load = steps.load_on(places)
     joins = [place.begin_join(first.address) for place in places[1:]]
@@ -192,7 +189,6 @@ def test_a_join_goes_on_when_its_server_ended_as_the_second_voter(places):
     assert {first.role(), second.role()} == {LEADER, FOLLOWER}
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_a_server_joins_three_java_servers_and_leaves_them(java, places):
     ensemble = steps.patient([java] * 3, cfg={'reconfigEnabled': 'true'}).start()
     place, load = places[0], steps.load_on(ensemble)

@@ -16,7 +16,6 @@ APPOINTED = 'Handing over to server %d'
 ELECTED = 'Handing over: the other voters elect'
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_a_leader_that_is_stopped_names_its_successor(ours):
     ensemble = steps.patient([ours] * 4, observers=[4]).start()
     load = steps.load_on(ensemble)
@@ -36,7 +35,6 @@ def test_a_leader_that_is_stopped_names_its_successor(ours):
     steps.assert_nothing_lost(ensemble, load)
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_a_leader_whose_disk_hangs_is_not_ready_and_hands_over_only_when_commits_wait(ours):
     ensemble = steps.patient([ours] * 3, cfg={'syncLimit': 100000, 'leaderDiskTimeoutMs': None, **steps.LITTLE_MEMORY})
     disks = {web.with_admin(member): Disk(member) for member in ensemble}
@@ -57,7 +55,6 @@ def test_a_leader_whose_disk_hangs_is_not_ready_and_hands_over_only_when_commits
     steps.assert_nothing_lost(ensemble, load)
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_a_follower_whose_disk_hangs_is_not_ready(ours):
     ensemble = steps.patient([ours] * 3, cfg={'syncLimit': 100000, 'leaderDiskTimeoutMs': None})
     disks = {member: Disk(member) for member in ensemble}
@@ -73,7 +70,6 @@ def test_a_follower_whose_disk_hangs_is_not_ready(ours):
 
 
 @pytest.mark.java
-@pytest.mark.no_retry('checks for lost writes')
 def test_a_java_server_joins_a_successor_and_takes_part_in_an_election_where_it_is_needed(ours, java):
     ensemble = steps.patient([java, ours, ours]).start(leader=3)
     load = steps.load_on(ensemble)

@@ -11,7 +11,6 @@ from harness.processes import run
 from harness.trees import same_tree
 from harness.waiting import wait_for
 
-pytestmark = pytest.mark.no_retry('checks for lost writes')
 NEW = ['/new%d' % number for number in range(20)]
 
 

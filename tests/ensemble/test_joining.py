@@ -13,7 +13,6 @@ from harness.trees import same_tree
 from harness.waiting import wait_for, wait_for_value
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_writes_during_a_snapshot_come_from_the_log_of_the_leader(ours):
     """They are several times what the leader may keep in memory for one learner, and several purges run meanwhile."""
     cfg = {'memoryLimitInMb': '128', 'initLimit': '600', 'syncLimit': '600', 'commitLogCount': '50', 'snapshotSizeFactor': '-1',

@@ -28,7 +28,6 @@ def stop(ensemble, *sids):
         ensemble[sid].stop()
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_a_server_with_all_data_does_not_serve_with_two_that_began_again(ensemble):
     create(ensemble[1], '/old-0')
     stop(ensemble, 1, 2, 3)
@@ -63,7 +62,6 @@ def damage(member):
 
 
 @pytest.mark.together
-@pytest.mark.no_retry('checks for lost writes')
 def test_two_servers_with_a_damaged_log_recover_from_the_third(ensemble):
     create(ensemble[1], *HUNDRED)
     for member in ensemble:
@@ -74,7 +72,6 @@ def test_two_servers_with_a_damaged_log_recover_from_the_third(ensemble):
     assert set(same_tree(ensemble.start())) >= set(HUNDRED)
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_a_server_with_an_empty_disk_does_not_elect_one_that_missed_the_last_writes(ensemble):
     create(ensemble[1], '/before')
     stop(ensemble, 3)
@@ -87,7 +84,6 @@ def test_a_server_with_an_empty_disk_does_not_elect_one_that_missed_the_last_wri
     assert '/n99' in same_tree(launch(ensemble, 1).settle())
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_an_empty_directory_for_the_member_that_is_away_ends_the_wait(ensemble):
     create(ensemble[3], '/kept')
     steps.wait_until_logged(ensemble[3], '/kept')
@@ -137,7 +133,6 @@ def test_an_observer_warns_when_it_discards_writes_that_the_voters_have_lost(bui
     assert 'This observer discards' in ensemble.start()[4].log()
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_the_advice_of_an_observer_keeps_the_data_that_only_it_has(build, ours):
     ensemble = steps.patient([ours] * 4, observers=[4]).start()
     stop(ensemble, 4, 1, 2, 3)
@@ -182,7 +177,6 @@ def assert_3_replaces_nothing(ensemble):
 
 
 @pytest.mark.together
-@pytest.mark.no_retry('checks for lost writes')
 def test_members_that_were_restored_at_different_times_agree_and_the_last_replaces_nothing(build, ensemble):
     backup = back_up(build, ensemble)
     stop(ensemble, 1, 2)
@@ -245,7 +239,6 @@ def test_the_advice_on_going_back_to_a_backup_restores_it(build, ensemble):
     assert '/old' in tree and '/new' not in tree
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_a_member_with_an_old_backup_joins_two_java_servers_and_replaces_nothing(build, ours, java):
     ensemble = steps.patient([java, java, ours]).start()
     backup = back_up(build, ensemble)

@@ -68,7 +68,6 @@ def step_to(ensemble, load, sids):
 
 
 @steps.with_java_if_long
-@pytest.mark.no_retry('checks for lost writes')
 def test_changing_one_server_at_a_time_loses_no_write_and_no_session(kind):
     ensemble, load = start_three_of_six(kind)
     for first, last in (1, 4), (1, 5), (1, 6), (2, 6), (3, 6), (4, 6):
@@ -89,7 +88,6 @@ def restart_the_leader_with_equal_data(ensemble, load, sids):
 
 
 @steps.with_java_if_long
-@pytest.mark.no_retry('checks for lost writes')
 def test_the_order_of_the_tutorial_ends_well_and_every_server_is_warned(kind):
     """It changes several servers at once."""
     ensemble, load = start_three_of_six(kind)
@@ -141,7 +139,6 @@ def split(kind):
     return ensemble, load
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_two_lists_with_a_majority_each_never_have_two_leaders(ours):
     ensemble, load = split(ours)
     for _ in range(100):
@@ -157,14 +154,12 @@ def test_two_lists_with_a_majority_each_never_have_two_leaders(ours):
 
 
 @pytest.mark.long
-@pytest.mark.no_retry('checks for lost writes')
 def test_java_has_two_leaders_after_the_same_change(java):
     ensemble, _ = split(java)
     wait_for(lambda: len(leaders(ensemble)) == 2, 'two leaders')
 
 
 @pytest.mark.together
-@pytest.mark.no_retry('checks for lost writes')
 def test_there_is_a_leader_while_one_server_is_replaced_by_another(ours):
     """Java may elect 4, which server 2 cannot follow."""
     ensemble, load = start_three_of_six(ours)

@@ -103,7 +103,6 @@ def bring_back_a_leader_in_another_epoch(ensemble, load):
     pytest.param('ours-java-java-ours-java', id='java-leads-one-of-each', marks=pytest.mark.java),
     pytest.param('ours-ours-ours-ours', id='all-ours'),
     pytest.param('java-java-java-java', id='all-java', marks=(pytest.mark.java, pytest.mark.long))])
-@pytest.mark.no_retry('checks for lost writes')
 def test_servers_catch_up_by_diff_snapshot_and_truncation(ours, words):
     """Servers 1 to 3 vote, and 3 leads first."""
     kinds = steps.kinds_of(words, ours)

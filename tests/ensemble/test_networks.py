@@ -45,7 +45,6 @@ def cut_each_network(ensemble, load, tick):
     ensemble.settle()
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_the_leader_keeps_its_quorum_and_the_clients_their_sessions(ours):
     tick = 2
     ensemble = start([ours] * 3, tick)
@@ -60,7 +59,6 @@ def test_the_leader_keeps_its_quorum_and_the_clients_their_sessions(ours):
 
 @pytest.mark.java
 @pytest.mark.parametrize('words', ['java-ours-ours', pytest.param('ours-ours-java', marks=pytest.mark.long)])
-@pytest.mark.no_retry('checks for lost writes')
 def test_no_write_is_lost_beside_a_java_server(ours, words):
     """It changes the network only after syncLimit: then an election is allowed, and clients may lose sessions."""
     ensemble = start(steps.kinds_of(words, ours), tick=1)

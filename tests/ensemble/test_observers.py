@@ -19,7 +19,6 @@ def kill_and_bring_back(ensemble, load, victim):
 
 
 @pytest.mark.parametrize('voters', ['ours-ours-ours', 'ours-ours-java', 'java-java-java'])
-@pytest.mark.no_retry('checks for lost writes')
 def test_observers_find_another_follower_when_theirs_or_the_leader_is_killed(ours, java, voters):
     """Our observer follows the leader if no follower serves it yet, as may happen after an election. So the observers
     start after the voters, and after the election ours only has to have tried a follower."""

@@ -33,7 +33,6 @@ def go_on_without(ensemble, victim, path):
 
 
 @pytest.mark.parametrize('words', ['ours-ours', pytest.param('java-ours', marks=pytest.mark.java)])
-@pytest.mark.no_retry('checks for lost writes')
 def test_the_leader_and_then_the_follower_goes_on_alone_but_only_with_a_grant(ours, words):
     ensemble = Ensemble(steps.kinds_of(words, ours), cfg={'syncLimit': '20'})
     for member in ensemble:

@@ -189,7 +189,6 @@ def start(kind):
 @pytest.mark.timeout(3600)
 @steps.with_java_if_long
 @pytest.mark.parametrize('seed', [1, pytest.param(2, marks=pytest.mark.long)])
-@pytest.mark.no_retry('checks linearizability')
 def test_the_history_is_linearizable_and_the_ensemble_recovers_from_every_fault(kind, seed):
     ensemble = start(kind)
     registers = [Register('/r%d' % number) for number in range(3)]

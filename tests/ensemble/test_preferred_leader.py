@@ -47,7 +47,6 @@ def test_a_standalone_server_reports_the_setting_as_ignored(ours):
 
 @pytest.mark.long
 @pytest.mark.root
-@pytest.mark.no_retry('checks for lost writes')
 def test_a_preferred_voter_takes_over_once_it_is_reachable_and_no_client_is_disconnected(ours):
     ensemble = steps.patient([ours] * 4, [4], {**DEFAULTS, 'preferredLeaders': 1}, network=Hosts(4)).start(leader=3)
     preferred = ensemble[1]

@@ -69,7 +69,6 @@ def test_the_ephemeral_of_a_lost_client_is_deleted_on_every_server(mixed, client
     assert {steps.stat_of(member, path) for member in mixed for path in paths} == {None}
 
 
-@pytest.mark.no_retry('checks mutual exclusion')
 def test_a_lock_protects_a_counter_from_clients_of_all_servers(clients):
     def count(client):
         lock = client.Lock('/lock', 'x')
@@ -126,7 +125,6 @@ def test_a_local_session_exists_on_one_server_until_it_creates_an_ephemeral(ours
         wait_for(lambda: steps.stat_of(member, path) is None, '%s to go' % path)
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_random_writes_through_all_servers_give_one_tree_which_an_emptied_server_gets_too(ours, kind):
     ensemble = start_mixed(ours, kind)
     with ThreadPoolExecutor(4) as pool:

@@ -37,7 +37,6 @@ def test_a_server_without_a_quorum_serves_only_clients_that_accept_read_only_mod
 @pytest.mark.parametrize('lose, regain, sync_limit', [
     pytest.param('kill', 'launch', 10000, id='killed'),  # it must not wait for syncLimit
     pytest.param('pause', 'resume', 20, id='paused')])
-@pytest.mark.no_retry('checks for lost writes')
 def test_a_leader_that_loses_its_followers_stops_serving_and_says_why(ours, java, lose, regain, sync_limit):
     ensemble = Ensemble([ours, java, ours], cfg={'syncLimit': sync_limit}).start(leader=3)
     leader, followers = ensemble.leader(), steps.other_voters(ensemble)
@@ -60,7 +59,6 @@ def test_a_leader_that_loses_its_followers_stops_serving_and_says_why(ours, java
 
 
 @pytest.mark.parametrize('words', ['ours-ours-ours', pytest.param('java-java-ours', marks=pytest.mark.java)])
-@pytest.mark.no_retry('checks linearizability')
 def test_a_leader_that_slept_through_an_election_does_not_answer_sync_with_old_data(ours, words):
     ensemble = Ensemble(steps.kinds_of(words, ours), cfg={'syncLimit': 20}).start(leader=3)
     for _ in range(1 if 'java' in words else options.size(1, 3)):  # after the first a Java server would lead
@@ -79,7 +77,6 @@ def test_a_leader_that_slept_through_an_election_does_not_answer_sync_with_old_d
 
 @pytest.mark.java
 @pytest.mark.parametrize('words', ['ours-java-java-ours', 'java-ours-ours-java'])
-@pytest.mark.no_retry('checks for lost writes')
 def test_two_of_three_groups_serve_and_one_does_not(ours, words):
     """The groups are {1, 2}, {3} and {4}; server 2 has the weight 0."""
     cfg = {'group.1': '1:2', 'group.2': '3', 'group.3': '4',

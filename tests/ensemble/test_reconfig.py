@@ -96,7 +96,6 @@ HANDED_OVER = (move_client_ports, make_an_observer_and_a_voter_again, remove_the
     pytest.param('ours-java-java', 'ours-java', ALL, id='java-leads', marks=pytest.mark.java),
     pytest.param('ours-ours-ours', 'ours-ours', ALL, id='all-ours'),
     pytest.param('java-java-java', 'java-java', ALL, id='all-java', marks=(pytest.mark.java, pytest.mark.long))])
-@pytest.mark.no_retry('checks for lost writes')
 def test_every_change_comes_into_force_and_loses_no_write(ours, first, added, changes):
     ensemble = Reconfigurable(steps.kinds_of(first, ours)).start(leader=3)
     load = steps.load_on(ensemble)

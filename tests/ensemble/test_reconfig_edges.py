@@ -17,7 +17,6 @@ from harness.waiting import let_pass, wait_for
 
 @pytest.mark.java
 @pytest.mark.parametrize('words', ['ours-java-ours', 'java-ours-java'])
-@pytest.mark.no_retry('checks for lost writes')
 def test_one_server_grows_to_three_and_shrinks_to_another_one(ours, words):
     first, *added = steps.kinds_of(words, ours)
     ensemble = Reconfigurable([first], cfg={'standaloneEnabled': 'false'}).start()

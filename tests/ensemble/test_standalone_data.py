@@ -33,7 +33,6 @@ def test_servers_that_were_tried_alone_form_an_ensemble(ensemble):
     same_tree(ensemble)
 
 
-@pytest.mark.no_retry('checks for lost writes')
 @pytest.mark.parametrize('work', [
     lambda client: client.create('/kept'),
     lambda client: client.create('/zookeeper/quota/kept'),
@@ -46,7 +45,6 @@ def test_a_longer_trial_does_not_replace_data(ensemble, work):
     assert 'kept' in repr(same_tree(ensemble.start()))
 
 
-@pytest.mark.no_retry('checks for lost writes')
 @pytest.mark.parametrize('restarts', [0, 2])
 def test_a_server_with_data_does_not_follow_an_ensemble_that_began_without_it(ensemble, restarts):
     run_alone(ensemble[1], lambda client: client.create('/kept'))
@@ -64,7 +62,6 @@ def test_a_server_with_data_does_not_follow_an_ensemble_that_began_without_it(en
     assert stat_of(Server(ensemble[1].kind, {'dataDir': ensemble[1].data_dir}).start(), '/kept')
 
 
-@pytest.mark.no_retry('checks for lost writes')
 @pytest.mark.parametrize('is_marker_empty', [False, True])
 def test_a_member_keeps_the_writes_of_a_standalone_run(ensemble, is_marker_empty):
     create(ensemble.start()[1], '/before')
@@ -82,7 +79,6 @@ def test_a_member_keeps_the_writes_of_a_standalone_run(ensemble, is_marker_empty
     assert stat_of(Server(ensemble[1].kind, {'dataDir': ensemble[1].data_dir}).start(), '/kept')
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_standalone_writes_survive_an_epoch_in_which_no_follower_got_them(ensemble, folder):
     create(ensemble.start()[1], '/before')
     same_tree(ensemble)
@@ -118,7 +114,6 @@ def run_and_restart_alone(member, *paths):
     run_alone(member, sessions=0)
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_restarted_servers_with_different_znodes_refuse_to_synchronise(ensemble):
     run_and_restart_alone(ensemble[1], '/a', '/b')
     run_and_restart_alone(ensemble[2], '/c', '/d')

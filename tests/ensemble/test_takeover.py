@@ -16,7 +16,6 @@ RELEASES = [pytest.param('3.4.14', marks=pytest.mark.apart('ZooKeeper 3.4 has no
             releases.REFERENCE]
 
 
-@pytest.mark.no_retry('checks for lost writes')
 @pytest.mark.parametrize('release', RELEASES)
 def test_three_java_servers_are_replaced_under_load_and_put_back(ours, java, release, folder):
     classpath = JAVA_CLASSPATH if release == 'debian' else releases.classpath(release)

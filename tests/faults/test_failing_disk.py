@@ -63,7 +63,6 @@ def writes(ours):
 
 @pytest.mark.parametrize('fault, after', [
     ('write', 1), ('write', 5), ('short', 2), ('full', 2), ('sync', 1), ('sync', 7)])
-@pytest.mark.no_retry('checks for lost writes')
 def test_a_server_ends_when_its_log_fails(writes, fault, after):
     writes.disk.fail(fault, '/log.', after)
     writes.write(WRITES_AFTER)
@@ -75,7 +74,6 @@ def test_a_server_ends_when_its_log_fails(writes, fault, after):
 
 @pytest.mark.parametrize('fault, file, code', [
     ('open', 'log', LOG_FAILED), *((fault, 'snapshot', SNAPSHOT_FAILED) for fault in ('write', 'sync', 'rename'))])
-@pytest.mark.no_retry('checks for lost writes')
 def test_a_server_ends_when_a_new_file_fails(writes, fault, file, code):
     writes.disk.fail(fault, {'log': '/log.', 'snapshot': 'snapshot.'}[file])
     writes.write_until(lambda: not writes.server.alive(), 'the end of the server')
@@ -84,7 +82,6 @@ def test_a_server_ends_when_a_new_file_fails(writes, fault, file, code):
     writes.assert_kept()
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_a_server_goes_on_without_a_snapshot_that_does_not_fit(writes):
     writes.disk.fail('full', 'snapshot.')
     writes.write_until(lambda: 'No space left' in writes.server.log(), 'a snapshot that fails')

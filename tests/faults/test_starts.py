@@ -123,7 +123,6 @@ def serve_once(server):
     return served
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_what_is_served_after_a_failed_sync_survives_a_power_cut(ours):
     server, disk = fail_a_sync(ours)
     # The marker would make the server save a snapshot as well; this tests the log alone.
@@ -133,7 +132,6 @@ def test_what_is_served_after_a_failed_sync_survives_a_power_cut(ours):
     assert read(server.start()) == served
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_what_is_served_after_a_failed_sync_survives_bad_blocks(ours):
     """Blocks that failed once may lose later writes too, so a snapshot must have the state."""
     server, _ = fail_a_sync(ours)

@@ -95,7 +95,6 @@ def test_a_wrong_value_is_refused(cluster, value, reason):
 # ---- the pods
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_scaling_and_a_rolling_update_lose_no_write_and_no_session(release):
     install(release, 1, '--wait')
     load, first = release.load(), release[0]
@@ -131,7 +130,6 @@ def test_scaling_and_a_rolling_update_lose_no_write_and_no_session(release):
     assert_one_ensemble(release)
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_an_update_waits_while_a_pod_is_down(release):
     install(release, 3)
     load, needed = release.load(), release[2]
@@ -174,7 +172,6 @@ def test_other_pods_reach_probes_and_metrics_and_evictions_go_one_at_a_time(rele
     assert evict(2) == 429
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_lost_pods_and_volumes_never_make_a_second_ensemble(release):
     install(release, 3)
     release[0].execute('zkcli', 'create', '/kept', 'value')

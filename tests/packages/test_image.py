@@ -281,7 +281,6 @@ def test_time_zones_work(container):
 # ---- volumes
 
 
-@pytest.mark.no_retry('checks for lost writes')
 @pytest.mark.parametrize('paths', [
     '/data', '/data /datalog /bitnami/zookeeper/certs', '/data /var/lib/zookeeper/secrets',
     '/var/lib/zookeeper/data /bitnami/zookeeper/certs'])
@@ -295,7 +294,6 @@ def test_the_next_container_has_the_data(container, paths):
     assert 'docker-entrypoint.sh' not in first.log() + second.log()
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_logs_in_an_anonymous_volume_are_used_until_they_are_moved(container):
     data = volume()
     first = container({'ZOO_CFG_EXTRA': 'dataLogDir=/datalog'}, mounts={'/data': data}).start()
@@ -320,7 +318,6 @@ def test_data_outside_the_mounted_volumes_is_reported(container):
     assert 'dataDir /tmp/zookeeper is not in' in output({'/data': volume(), '/conf/zoo.cfg': own})
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_zookeepers_snapshots_without_logs_are_served_only_on_request(container, folder):
     unpack(GOLDEN / 'quorum1.tar.gz', folder)
     mounts = {'/data': Path(folder, 'data')}

@@ -17,7 +17,7 @@ from manual.pages import Page
 from packages.machine import SLOW, clean_root
 from packages.machine_room import ADDRESSES, MachineRoom
 
-pytestmark = [pytest.mark.packages, pytest.mark.root, pytest.mark.long, pytest.mark.no_retry('checks for lost writes')]
+pytestmark = [pytest.mark.packages, pytest.mark.root, pytest.mark.long]
 
 DATA = {'zk1': '/tmp/zookeeper', 'zk2': '/var/lib/zookeeper', 'zk3': '/data/zookeeper'}  # the first is Debian's default
 SERVERS = ''.join(f'server.{name[-1]}={name}:2888:3888\n' for name in ADDRESSES)

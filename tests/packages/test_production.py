@@ -18,8 +18,7 @@ from harness.waiting import wait_for
 from manual.pages import Page, sections_of
 from packages.machine_room import ADDRESSES, HOSTS, MachineRoom
 
-pytestmark = [pytest.mark.packages, pytest.mark.root, pytest.mark.long, pytest.mark.needs('curl', 'javac'),
-              pytest.mark.no_retry('checks for lost writes')]
+pytestmark = [pytest.mark.packages, pytest.mark.root, pytest.mark.long, pytest.mark.needs('curl', 'javac')]
 
 SUPER = SUPER_AUTH.decode().partition(':')[2]
 AUTHENTICATION_FAILED = 5

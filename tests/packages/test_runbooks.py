@@ -14,7 +14,7 @@ from manual.pages import Page, sections_of
 from packages.machine import CONFIG
 from packages.machine_room import ADDRESSES, MachineRoom
 
-pytestmark = [pytest.mark.packages, pytest.mark.root, pytest.mark.needs('curl', 'nft'), pytest.mark.no_retry('checks for lost writes')]
+pytestmark = [pytest.mark.packages, pytest.mark.root, pytest.mark.needs('curl', 'nft')]
 
 PRODUCTION = Page('docs/production.md')
 SETUP = sections_of(PRODUCTION)

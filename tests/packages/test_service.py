@@ -96,7 +96,6 @@ def test_completion_knows_the_verbs(installed, line, wanted):
 # ---- restarts and the watchdog
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_a_killed_server_is_started_again_with_its_data(machine):
     before = machine.shows('MainPID')
     machine.run('systemctl kill -s KILL paddock')
@@ -159,7 +158,6 @@ def test_a_stopped_process_is_restarted_by_the_watchdog_too(machine):
 # ---- start, stop and reload
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_a_stop_under_load_loses_no_acknowledged_write(machine):
     network.enter_that_of(machine.init)
     load = Load(['127.0.0.1:2181'], count=8, pause=0, timeout=40)

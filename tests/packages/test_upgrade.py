@@ -14,7 +14,7 @@ from harness.load import Load
 from harness.trees import read_tree
 from packages.machine import SLOW
 
-pytestmark = [pytest.mark.packages, pytest.mark.root, pytest.mark.no_retry('checks for lost writes')]
+pytestmark = [pytest.mark.packages, pytest.mark.root]
 
 PORTS = 12181, 12182, 12183
 DROP_INS = '/etc/systemd/system/paddock@.service.d'

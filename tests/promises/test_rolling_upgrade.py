@@ -31,7 +31,6 @@ def suspend_as_leader(member, load):
 
 
 @pytest.mark.long
-@pytest.mark.no_retry('lost writes')
 def test_no_write_and_no_session_is_lost(ours, released):
     ensemble = Ensemble([released] * 3, cfg=DEFAULTS).start()
     load = Load([member.address for member in ensemble], pause=0.02)

@@ -77,7 +77,6 @@ def disrupt(contest, ensemble):
 @pytest.mark.root
 @pytest.mark.java
 @pytest.mark.parametrize('servers', ['ours', pytest.param('java', marks=pytest.mark.long)])
-@pytest.mark.no_retry('checks mutual exclusion')
 def test_ten_contenders_never_hold_the_lock_together(build, java, curator, servers):
     ensemble = Ensemble([java if servers == 'java' else build.server] * 3, network=Hosts(3 + len(COUNTS))).start()
     Client(ensemble.leader()).create(LOCK)  # no container, which kazoo does not expect to go

@@ -27,7 +27,6 @@ def wait_for_znodes(client, path, count):
     wait_for_value(lambda: len(client.children(path)) if client.exists(path) else 0, count, 'the znodes below ' + path)
 
 
-@pytest.mark.no_retry('checks mutual exclusion')
 def test_waiters_get_the_lock_in_their_order_with_rising_tokens(build, server, client, path):
     first, second, third = (contender(build, server.address, path, ELECTION, name) for name in 'abc')
     assert first('leader', path) == NO_NODE
@@ -51,7 +50,6 @@ def test_waiters_get_the_lock_in_their_order_with_rising_tokens(build, server, c
     assert client.children(path) == []
 
 
-@pytest.mark.no_retry('checks mutual exclusion')
 def test_another_thread_ends_the_wait(build, server, client, path):
     holder, waiter = (contender(build, server.address, path) for _ in range(2))
     assert holder('acquire', -1) == OK
@@ -61,7 +59,6 @@ def test_another_thread_ends_the_wait(build, server, client, path):
 
 
 @pytest.mark.builds('native', 'address', 'thread', 'windows')
-@pytest.mark.no_retry('checks mutual exclusion')
 def test_threads_of_one_handle_take_turns_and_leave_nothing(build, server, client, path):
     ask = library(build, server.address)
     assert ask('threads', path, 10) == 0
@@ -71,7 +68,6 @@ def test_threads_of_one_handle_take_turns_and_leave_nothing(build, server, clien
 
 
 @pytest.mark.parametrize('servers', ['ours', pytest.param('java', marks=[pytest.mark.long, pytest.mark.java])])
-@pytest.mark.no_retry('checks mutual exclusion')
 def test_a_lost_request_or_answer_at_any_step_leaves_one_contender(build, servers):
     server = Server(JAVA if servers == 'java' else build.server, KEPT).start()
     gate, client = Gate(server), Client(server)
@@ -88,7 +84,6 @@ def test_a_lost_request_or_answer_at_any_step_leaves_one_contender(build, server
             assert not gate.plan
 
 
-@pytest.mark.no_retry('checks mutual exclusion')
 def test_a_contender_that_gives_up_during_its_create_leaves_nothing(build, server, client, path):
     gate = Gate(server)
     ask = contender(build, gate.address, path)
@@ -106,7 +101,6 @@ def test_a_contender_that_gives_up_during_its_create_leaves_nothing(build, serve
     wait_for_znodes(client, path, 0)
 
 
-@pytest.mark.no_retry('checks mutual exclusion')
 def test_without_a_server_the_lock_is_lost_for_good_and_a_timeout_holds(build, server, path):
     gate = Gate(server)
     ask = contender(build, gate.address, path, timeout_ms=1000)
@@ -137,7 +131,6 @@ def test_a_call_times_out_before_the_connection_to_a_silent_server_does(build, s
 
 
 @pytest.mark.parametrize('index', [0, 1])
-@pytest.mark.no_retry('checks mutual exclusion')
 def test_a_deleted_znode_ends_the_holders_lock_and_makes_a_waiter_queue_again(build, server, client, path, index):
     holder = contender(build, server.address, path, timeout_ms=(LONG_MS, 16000)[index])  # the second by a check
     waiter = contender(build, server.address, path)
@@ -193,7 +186,6 @@ def assert_excludes(ask, path, ours, try_theirs, release_theirs, is_shared):
 
 @pytest.mark.parametrize('ours, theirs', [(EXCLUSIVE, 'Lock'), (ELECTION, 'Lock'), (WRITE, 'WriteLock'),
                                           (WRITE, 'ReadLock'), (READ, 'WriteLock'), (READ, 'ReadLock')])
-@pytest.mark.no_retry('checks mutual exclusion')
 def test_kazoo_and_we_exclude_each_other(build, server, path, ours, theirs):
     lock = getattr(kazoo_client.connect(server.address), theirs)(path)
     assert_excludes(library(build, server.address), path, ours, lambda: lock.acquire(blocking=False), lock.release,
@@ -201,7 +193,6 @@ def test_kazoo_and_we_exclude_each_other(build, server, path, ours, theirs):
 
 
 @pytest.mark.java
-@pytest.mark.no_retry('checks mutual exclusion')
 def test_curator_and_we_exclude_each_other(build, server, path, curator):
     ask, java = library(build, server.address), Dialogue(*curator, server.address, LONG_MS)
     for ours, theirs in [(EXCLUSIVE, 'mutex'), (ELECTION, 'mutex'), (ELECTION, 'latch'), (WRITE, 'write'),

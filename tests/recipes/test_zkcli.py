@@ -77,7 +77,6 @@ def test_wrong_lines_and_programs_are_refused(build, server, client, path):
     run(*zkcli(build, gate.address, '-q', 'lock', path, '--', 'true'), code=3)
 
 
-@pytest.mark.no_retry('checks mutual exclusion')
 def test_it_waits_gives_up_and_shares_as_told(build, server, client, path):
     other = library(build, server.address)
     other('open', READ, path, 'other')
@@ -95,7 +94,6 @@ def test_it_waits_gives_up_and_shares_as_told(build, server, client, path):
     assert wait_for_exit(waiter) == 0
 
 
-@pytest.mark.no_retry('checks mutual exclusion')
 def test_a_waiter_whose_session_expires_queues_again(build, server, client, path):
     other = library(build, server.address)
     other('open', EXCLUSIVE, path, 'other')
@@ -305,7 +303,6 @@ def test_a_command_reads_the_terminal_and_gives_it_back(build, server, path, wra
 
 
 @pytest.mark.long
-@pytest.mark.no_retry('checks mutual exclusion')
 def test_a_lock_is_kept_over_many_timeouts_and_a_dead_server(build):
     ensemble = Ensemble([build.server] * 3, cfg=USUAL_TIMES).start()  # a silent leader is replaced soon
     holder = spawn(*zkcli(build, ensemble.hosts(), 'lock', '/kept', '--', 'sh', '-c', 'echo ready; exec sleep 600',

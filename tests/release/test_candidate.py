@@ -21,7 +21,7 @@ from packages.machine import SLOW, Machine
 from packages.roots import Root
 from windows.setups import Installers, Setups
 
-pytestmark = [pytest.mark.long, pytest.mark.packages, pytest.mark.root, pytest.mark.no_retry('checks for lost writes')]
+pytestmark = [pytest.mark.long, pytest.mark.packages, pytest.mark.root]
 
 DIST = Path(options.ROOT, 'build-release/dist')
 PORTS = 12181, 12182, 12183

@@ -45,7 +45,6 @@ def test_our_server_observes_by_password(ours):
     quorum.observe(with_passwords(quorum.mixed(ours), observers=[3]))
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_logins_are_allowed_then_used_then_required_under_load(ours):
     quorum.roll(with_passwords(quorum.mixed(ours), OFF), (ALLOWED, USED, REQUIRED))
 

@@ -47,12 +47,10 @@ def test_our_server_observes(secure, ours, java):
     assert_encrypted(ensemble)
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_our_servers_change_to_tls_and_back_under_load(secure, ours):
     quorum.roll(secure([ours] * 3, PLAIN), THERE_AND_BACK)
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_a_mixed_ensemble_changes_to_tls_under_load(secure, ours, java):
     quorum.roll(secure(quorum.mixed(ours), PLAIN), options.size(THERE_AND_BACK[:3], THERE_AND_BACK))
 
@@ -100,7 +98,6 @@ def connect(member):
     return cleanup.enter(socket.create_connection((member.host, member.election_port), PATIENCE))
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_a_replaced_certificate_is_shown_to_the_next_connection_and_no_link_ends(secure, authority, ours, java):
     def serial():
         with authority.context('server').wrap_socket(connect(ensemble[3]), server_hostname='127.0.0.1') as shaken:

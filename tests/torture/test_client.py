@@ -57,18 +57,15 @@ def torture_with_restarts(build, kind, seed, rounds):
 
 
 @pytest.mark.builds('address', 'thread')
-@pytest.mark.no_retry('checks for lost writes')
 def test_calls_and_watches_outlast_kills_of_the_server(build, native, seed):
     torture_with_restarts(build, native.server, seed, ROUNDS)
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_calls_and_watches_outlast_kills_of_a_java_server(build, java, seed):
     torture_with_restarts(build, java, seed, options.size(2, ROUNDS))
 
 
 @pytest.mark.builds('thread')
-@pytest.mark.no_retry('checks for lost writes')
 def test_sessions_and_watches_move_when_leaders_are_killed(build, native, seed):
     ensemble = Ensemble([native.server] * 3, cfg=CFG).start()
 

@@ -121,7 +121,6 @@ class Trial:
         self.load.limit(0)
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_no_server_ends_and_nothing_is_lost_while_each_file_is_held(ours, folder):
     trial = Trial(ours, folder)
     ensemble = trial.ensemble

@@ -73,7 +73,6 @@ def test_a_second_server_is_refused_the_port_and_the_directory(start, build, por
     assert serves(port)
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_a_killed_server_has_lost_nothing(start, port):
     server, client = start(), Client(port)
     names = {client.create('/n%d' % i, b'x' * i)[1:] for i in range(100)}

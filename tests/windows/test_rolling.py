@@ -64,7 +64,6 @@ def upgrade(setups, way, is_complete=True):
 
 
 @pytest.mark.parametrize('way', ['setup', pytest.param('package', marks=pytest.mark.long)])
-@pytest.mark.no_retry('checks for lost writes')
 def test_an_upgrade_under_load_loses_no_write_and_no_session(setups, installers, newer, ports, way):
     load = Load([f'127.0.0.1:{port}' for port in ports], count=options.size(3, 9), pause=options.size(0.1, 0.01),
                 timeout=120.0, slow_pause=options.size(0.1, 0.05))

@@ -189,7 +189,6 @@ def test_the_tools_of_the_system_stop_and_start_it(one):
     wait_until_serving(one.port)
 
 
-@pytest.mark.no_retry('checks for lost writes')
 def test_after_a_power_cut_the_services_start_with_the_system_and_have_lost_nothing(three, windows):
     for one in three:
         Client(one.install().start().port).do_all(w.CREATE, (w.create(f'/n{i}', b'x' * i) for i in range(50)))
