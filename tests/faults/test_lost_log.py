@@ -164,6 +164,21 @@ def test_the_tree_is_saved_again_before_the_next_acknowledgement(ours, lose):
     assert names(server.start()) == {'old', 'new'}
 
 
+@pytest.mark.parametrize('files', [snapshots, logs])
+def test_a_write_also_waits_for_the_files_before_its_log(ours, files):
+    server = Server(ours, {'txnLogSizeLimitInKb': '100'})
+    client = start(server)
+    client.create('/large', b'x' * 200000)
+    client.set('/old', b'in the next log')
+    with server.paused():
+        for file in set(files(server)) - {logs(server)[-1]}:
+            file.unlink()
+    client.create('/new')
+    server.kill()
+    assert snapshots(server)
+    assert names(server.start()) == {'old', 'large', 'new'}
+
+
 @pytest.mark.parametrize('command', ['health', 'stop', 'restart'])
 def test_commands_report_that_a_write_has_undone_a_reset(ours, command):
     server = Server(ours)
