@@ -236,12 +236,16 @@ void zk_zab_history_deliver(zk_zab_history_t *history, int64_t *zxid, zk_blob_t 
     trim(history);
 }
 
+static int64_t bytes_before(const zk_zab_history_t *history, size_t position)
+{
+    return position == history->tail ? history->pushed_bytes : zk_zab_history_at(history, position)->bytes_before;
+}
+
 int64_t zk_zab_history_undurable_bytes(const zk_zab_history_t *history)
 {
     if (history->durable >= history->committed)
         return 0;
-    return zk_zab_history_at(history, history->committed)->bytes_before -
-           zk_zab_history_at(history, history->durable)->bytes_before;
+    return bytes_before(history, history->committed) - bytes_before(history, history->durable);
 }
 
 void zk_zab_history_drop_unlogged(zk_zab_history_t *history)

@@ -231,6 +231,19 @@ def test_a_leader_without_a_log_gives_way(ours, lose):
     assert 'later' in names(ensemble[3].restart())
 
 
+def test_a_leader_gives_way_while_its_log_is_behind_the_commits(ours):
+    ensemble = Ensemble([ours] * 3)
+    leaders_disk = disk.Disk(ensemble[3])
+    ensemble.start(leader=3)
+    wait_until_logged(ensemble)
+    with leaders_disk.hangs():
+        Client(ensemble[1])
+        relocate(ensemble[3])
+        wait_for(lambda: ensemble[3].assert_alive().role() != 'leader', 'the handover')
+    Client(ensemble.settle([1, 2])[1]).create('/later')
+    ensemble[3].assert_alive()
+
+
 def test_each_member_can_be_backed_up_if_all_have_lost_their_logs(ours, build):
     ensemble, client = start_ensemble(ours)
     for member in ensemble:
