@@ -10,6 +10,7 @@
 #include <apr_tables.h>
 
 #include "base/file_in_use.h"
+#include "base/file_readers.h"
 
 static int compare_names(const void *left, const void *right)
 {
@@ -63,12 +64,14 @@ apr_status_t zk_file_read(char **text, size_t *size, const char *path, size_t by
 {
     apr_file_t *file = NULL;
     size_t length = 0;
+    zk_file_reader_t *reader = zk_file_readers_add(path, ZK_FILE_USE_SHORT_READ, pool);
     apr_status_t rv = zk_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, pool);
 
     if (rv == APR_SUCCESS) {
         rv = read_up_to(text, &length, file, bytes_max + 1, pool);
         (void)apr_file_close(file);
     }
+    zk_file_readers_remove(reader);
     if (rv != APR_SUCCESS) {
         zk_note(note, rv, "cannot read '%s'", path);
         *text = apr_palloc(pool, 1);

@@ -18,6 +18,7 @@
 #include "admin/access.h"
 #include "admin/command.h"
 #include "admin/command_http.h"
+#include "base/file_readers.h"
 #include "base/log.h"
 #include "base/plat.h"
 #include "server/server_internal.h"
@@ -227,9 +228,10 @@ static apr_status_t answer_with_file(const waiting_backup_t *waiting, const zk_s
     apr_file_t *file = NULL;
     apr_finfo_t info;
     char text[40];
-    apr_status_t rv = apr_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY,
-                                    APR_FPROT_OS_DEFAULT, sending->pool);
+    apr_status_t rv;
 
+    (void)zk_file_readers_add(path, ZK_FILE_USE_LONG_READ, sending->pool);
+    rv = apr_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, APR_FPROT_OS_DEFAULT, sending->pool);
     if (rv == APR_SUCCESS)
         rv = apr_file_info_get(&info, APR_FINFO_SIZE, file);
     if (rv != APR_SUCCESS)

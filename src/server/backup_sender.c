@@ -15,6 +15,7 @@
 #include <apr_strings.h>
 
 #include "base/file_in_use.h"
+#include "base/file_readers.h"
 #include "base/log.h"
 #include "wire/codec.h"
 
@@ -91,6 +92,7 @@ static apr_status_t open_file(const zk_backup_sender_t *sender, backup_job_t *jo
     name = strrchr(path, '/') + 1; /* snapshot.<zxid>, and what names the compression */
     if (job->export_path[0] != '\0')
         path = job->export_path;
+    (void)zk_file_readers_add(path, ZK_FILE_USE_LONG_READ, sending->pool);
     rv = zk_file_open(&sending->file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, sending->pool);
     if (rv == APR_SUCCESS)
         rv = apr_file_info_get(&info, APR_FINFO_SIZE, sending->file);

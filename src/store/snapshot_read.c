@@ -22,6 +22,7 @@
 
 #include "base/bytes.h"
 #include "base/file_in_use.h"
+#include "base/file_readers.h"
 #include "checksum/checksum.h"
 #include "store/datadir.h"
 #include "store/snapshot_body.h"
@@ -293,6 +294,7 @@ static apr_status_t check_mark(const char *path, apr_pool_t *scratch)
     static const uint8_t snappy[8] = {0x82, 'S', 'N', 'A', 'P', 'P', 'Y', 0};
     apr_finfo_t info;
     apr_file_t *file;
+    zk_file_reader_t *reader = zk_file_readers_add(path, ZK_FILE_USE_LONG_READ, scratch);
     apr_status_t rv = zk_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, scratch);
 
     if (rv != APR_SUCCESS)
@@ -312,6 +314,7 @@ static apr_status_t check_mark(const char *path, apr_pool_t *scratch)
         }
     }
     apr_file_close(file);
+    zk_file_readers_remove(reader);
     return rv;
 }
 

@@ -14,6 +14,7 @@
 
 #include "base/bytes.h"
 #include "base/file_in_use.h"
+#include "base/file_readers.h"
 #include "store/datadir.h"
 #include "store/read_ahead.h"
 #include "store/snappy.h"
@@ -29,6 +30,7 @@ enum { MEMBERS_MAX = 32 };
 struct zk_snapshot_stream {
     const char *path;
     zk_compression_t compression;
+    zk_file_reader_t *registration;
     apr_file_t *file;       /* NULL: memory */
     zk_read_ahead_t *ahead; /* NULL: the calling thread reads the file */
     const uint8_t *memory;  /* the unread rest of it */
@@ -83,6 +85,7 @@ static apr_status_t close_stream(void *data)
     if (stream->file != NULL)
         apr_file_close(stream->file);
     stream->file = NULL;
+    zk_file_readers_remove(stream->registration);
     zk_free(stream->input);
     zk_free(stream->packed);
     zk_free(stream->block);
@@ -336,6 +339,7 @@ static apr_status_t open_file(zk_snapshot_stream_t **stream, const char *path, b
     *stream = NULL;
     made->path = apr_pstrdup(pool, path);
     made->compression = zk_data_name_compression(path);
+    made->registration = zk_file_readers_add(path, ZK_FILE_USE_LONG_READ, pool);
     rv = zk_file_open(&made->file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, pool);
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot open snapshot '%s'", path);

@@ -24,6 +24,7 @@
 
 #include "base/arena.h"
 #include "base/file_in_use.h"
+#include "base/file_readers.h"
 #include "checksum/checksum.h"
 #include "store/datadir.h"
 #include "store/read_ahead.h"
@@ -40,6 +41,7 @@
 
 struct zk_txnlog_reader {
     const char *path;
+    zk_file_reader_t *registration;
     apr_file_t *file;             /* NULL: memory, or a packed file */
     zk_read_ahead_t *ahead;       /* NULL: the calling thread reads the file */
     int64_t ahead_at;             /* offset of the next byte that `ahead` has */
@@ -150,6 +152,7 @@ static apr_status_t close_reader(void *data)
     if (reader->file != NULL)
         apr_file_close(reader->file);
     reader->file = NULL;
+    zk_file_readers_remove(reader->registration);
     if (reader->packed != NULL)
         zk_snapshot_stream_close(reader->packed);
     reader->packed = NULL;
@@ -215,6 +218,7 @@ apr_status_t zk_txnlog_reader_open(zk_txnlog_reader_t **reader, const char *path
     *reader = NULL;
     made->path = apr_pstrdup(pool, path);
     made->record_bytes_max = record_bytes_max;
+    made->registration = zk_file_readers_add(path, ZK_FILE_USE_LONG_READ, pool);
     rv = zk_file_open(&made->file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, pool);
     if (rv == APR_SUCCESS)
         rv = apr_file_info_get(&info, APR_FINFO_SIZE, made->file);

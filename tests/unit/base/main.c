@@ -3,7 +3,7 @@
 
 extern const zk_test_suite_t suite_arena, suite_blob, suite_buffer, suite_bytes, suite_cgroup,
     suite_decode, suite_host, suite_log, suite_log_file, suite_log_output, suite_map, suite_plat,
-    suite_budget, suite_data_place, suite_file,
+    suite_budget, suite_data_place, suite_file, suite_file_readers,
     suite_properties, suite_queue, suite_random, suite_quantiles, suite_histogram, suite_status,
     suite_summary, suite_value, suite_moment, suite_memory_ahead, suite_utf8, suite_base64, suite_mask, suite_json;
 
@@ -38,6 +38,7 @@ int main(int argc, const char *const *argv)
                                                     &suite_mask,
                                                     &suite_json,
                                                     &suite_file,
+                                                    &suite_file_readers,
                                                     NULL};
 
     return zk_test_run(argc, argv, suites);
