@@ -1,10 +1,21 @@
 /* plat_in_use.c -- opens and removes files on POSIX systems, where no other program can prevent that. */
 #include "base/plat_in_use.h"
 
+#include <errno.h>
+
 bool plat_status_is_in_use(apr_status_t rv)
 {
     (void)rv;
     return false;
+}
+
+bool plat_status_is_lock_unsupported(apr_status_t rv)
+{
+#if ENOTSUP != EOPNOTSUPP
+    if (rv == ENOTSUP)
+        return true;
+#endif
+    return rv == ENOLCK || rv == ENOSYS || rv == EOPNOTSUPP;
 }
 
 bool plat_file_is_in_use(const char *path)
@@ -15,7 +26,7 @@ bool plat_file_is_in_use(const char *path)
 
 apr_status_t plat_file_open(apr_file_t **file, const char *path, apr_int32_t flags, apr_pool_t *pool)
 {
-    return apr_file_open(file, path, flags, APR_FPROT_OS_DEFAULT, pool);
+    return apr_file_open(file, path, flags & ~PLAT_FOPEN_DENY_CHANGES, APR_FPROT_OS_DEFAULT, pool);
 }
 
 apr_status_t plat_file_remove(const char *path, apr_pool_t *scratch)

@@ -15,6 +15,8 @@
 
 #include <string.h>
 
+#include <apr_portable.h>
+
 #include "base/plat.h"
 
 #define IN_USE plat_win_status(ERROR_SHARING_VIOLATION)
@@ -25,6 +27,12 @@ bool plat_status_is_in_use(apr_status_t rv)
 {
     return rv == IN_USE || rv == plat_win_status(ERROR_LOCK_VIOLATION) ||
            rv == plat_win_status(ERROR_USER_MAPPED_FILE) || rv == plat_win_status(ERROR_DELETE_PENDING);
+}
+
+bool plat_status_is_lock_unsupported(apr_status_t rv)
+{
+    return rv == plat_win_status(ERROR_NOT_SUPPORTED) || rv == plat_win_status(ERROR_INVALID_FUNCTION) ||
+           rv == plat_win_status(ERROR_CALL_NOT_IMPLEMENTED);
 }
 
 /* What an attempt to open a file for its removal shows. */
@@ -72,15 +80,56 @@ bool plat_file_is_in_use(const char *path)
     return is_in_use;
 }
 
+static DWORD disposition_of(apr_int32_t flags)
+{
+    if ((flags & APR_FOPEN_CREATE) == 0)
+        return (flags & APR_FOPEN_TRUNCATE) != 0 ? TRUNCATE_EXISTING : OPEN_EXISTING;
+    if ((flags & APR_FOPEN_EXCL) != 0)
+        return CREATE_NEW;
+    return (flags & APR_FOPEN_TRUNCATE) != 0 ? CREATE_ALWAYS : OPEN_ALWAYS;
+}
+
+/* APR ignores a file that is already closed. */
+static apr_status_t close_file(void *file)
+{
+    return apr_file_close(file);
+}
+
+/* apr_file_open always shares writing and deletion. */
+static apr_status_t open_file(apr_file_t **file, const char *path, apr_int32_t flags, apr_pool_t *pool)
+{
+    DWORD rights = ((flags & APR_FOPEN_READ) != 0 ? GENERIC_READ : FILE_READ_ATTRIBUTES) |
+                   ((flags & APR_FOPEN_WRITE) != 0 ? GENERIC_WRITE : 0);
+    DWORD sharing = FILE_SHARE_READ | ((flags & PLAT_FOPEN_DENY_WRITE) != 0 ? 0 : FILE_SHARE_WRITE) |
+                    ((flags & PLAT_FOPEN_DENY_DELETE) != 0 ? 0 : FILE_SHARE_DELETE);
+    apr_status_t rv;
+    wchar_t *name;
+    HANDLE handle;
+
+    if ((flags & PLAT_FOPEN_DENY_CHANGES) == 0)
+        return apr_file_open(file, path, flags, APR_FPROT_OS_DEFAULT, pool);
+    name = plat_win_wide_path(path);
+    if (name == NULL)
+        return APR_EBADPATH;
+    handle = CreateFileW(name, rights, sharing, NULL, disposition_of(flags), 0, NULL);
+    rv = handle == INVALID_HANDLE_VALUE
+             ? plat_win_last_error()
+             : apr_os_file_put(file, &handle, flags & (APR_FOPEN_READ | APR_FOPEN_WRITE), pool);
+    zk_free(name);
+    if (rv == APR_SUCCESS)
+        apr_pool_cleanup_register(pool, *file, close_file, apr_pool_cleanup_null);
+    return rv;
+}
+
 apr_status_t plat_file_open(apr_file_t **file, const char *path, apr_int32_t flags, apr_pool_t *pool)
 {
-    apr_status_t rv = apr_file_open(file, path, flags, APR_FPROT_OS_DEFAULT, pool);
+    apr_status_t rv = open_file(file, path, flags, pool);
 
     if (rv != DENIED)
         return rv;
     if (try_path(path) == BEING_REMOVED)
         return IN_USE;
-    return apr_file_open(file, path, flags, APR_FPROT_OS_DEFAULT, pool); /* its removal may just have ended */
+    return open_file(file, path, flags, pool); /* its removal may just have ended */
 }
 
 apr_status_t plat_file_remove(const char *path, apr_pool_t *scratch)

@@ -283,6 +283,27 @@ apr_status_t zk_instance_load_default(zk_config_t *config, apr_pool_t *pool, zk_
 
 /* ---- the process ---- */
 
+static bool is_named(const char *program, const char *name)
+{
+    const char *base = program + strlen(program);
+
+    while (base > program && base[-1] != '/' && base[-1] != '\\')
+        base--;
+    return strlen(base) >= strlen(name) && memcmp(base, name, strlen(name)) == 0;
+}
+
+/* For a file system without locks: is the server that opened DIR last still running? */
+static bool is_owner_running(const char *dir, apr_pool_t *scratch)
+{
+    int64_t pid = zk_store_owner(apr_pstrcat(scratch, dir, "/" ZK_STORE_VERSION_DIR, NULL), scratch);
+    const char *program;
+
+    if (pid <= 0 || pid == plat_process_id() || !plat_process_alive(pid))
+        return false;
+    program = plat_process_program(pid, scratch);
+    return program == NULL || is_named(program, "zkserver");
+}
+
 bool zk_instance_holds_lock(const char *dir, apr_pool_t *scratch)
 {
     const char *path =
@@ -298,7 +319,7 @@ bool zk_instance_holds_lock(const char *dir, apr_pool_t *scratch)
                                                                          * open it */
     rv = apr_file_lock(file, APR_FLOCK_SHARED | APR_FLOCK_NONBLOCK);
     apr_file_close(file);
-    return rv != APR_SUCCESS;
+    return plat_status_is_lock_unsupported(rv) ? is_owner_running(dir, scratch) : rv != APR_SUCCESS;
 }
 
 /* The process that has locked the data directory last; 0: unknown. */
@@ -314,15 +335,6 @@ int64_t zk_instance_owner(const zk_instance_t *instance)
     return instance->data_dir != NULL && zk_instance_holds_lock(instance->data_dir, instance->pool)
                ? last_owner(instance)
                : 0;
-}
-
-static bool is_named(const char *program, const char *name)
-{
-    const char *base = program + strlen(program);
-
-    while (base > program && base[-1] != '/' && base[-1] != '\\')
-        base--;
-    return strlen(base) >= strlen(name) && memcmp(base, name, strlen(name)) == 0;
 }
 
 static bool has_pid_file(const zk_instance_t *instance, int64_t pid)

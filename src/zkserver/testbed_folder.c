@@ -6,11 +6,13 @@
  * So a lock with content that can be taken belongs to no process.  Only its holder removes `servers`. */
 #include "zkserver/testbed.h"
 
+#include <stdio.h>
 #include <string.h>
 #include <apr_strings.h>
 #include <apr_user.h>
 
 #include "base/file.h"
+#include "base/plat_in_use.h"
 #include "zkserver/files.h"
 
 #define PREFIX "zkserver-test-"
@@ -37,6 +39,10 @@ apr_status_t zk_testbed_folder_make(zk_testbed_folder_t *folder, apr_pool_t *poo
     if (rv != APR_SUCCESS)
         return rv;
     rv = take(folder, path, APR_FOPEN_CREATE, pool);
+    if (folder->lock != NULL && plat_status_is_lock_unsupported(rv)) { /* the log would still go to stdout */
+        fprintf(stderr, "warning: '%s' is on a file system without locks: it stays if this process is killed\n", path);
+        rv = APR_SUCCESS;
+    }
     if (rv == APR_SUCCESS)
         rv = apr_file_putc('\n', folder->lock);
     if (rv == APR_SUCCESS)

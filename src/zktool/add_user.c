@@ -14,6 +14,7 @@
 #include "base/decode.h"
 #include "base/file.h"
 #include "base/file_in_use.h"
+#include "base/file_lock.h"
 #include "base/pasted.h"
 #include "base/plat.h"
 #include "base/plat_public.h"
@@ -71,7 +72,7 @@ static apr_status_t open_locked(apr_file_t **file, const char *path, apr_pool_t 
     rv = zk_file_open(file, path, APR_FOPEN_READ | APR_FOPEN_WRITE | APR_FOPEN_BINARY, pool);
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot write '%s'", path);
-    rv = apr_file_lock(*file, APR_FLOCK_EXCLUSIVE);
+    rv = zk_file_lock(*file, path, APR_FLOCK_EXCLUSIVE);
     return rv == APR_SUCCESS ? rv : zk_note(note, rv, "cannot lock '%s'", path);
 }
 
