@@ -17,6 +17,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Nobody leads the ensemble: clients cannot write"
+      - alert: TwoLeaders
+        expr: sum by (job, namespace, service) (paddock_server_state{state="leader"}) > 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Two servers lead, and both may be accepting writes: see lost-quorum.md"
       - alert: QuorumAtRisk
         expr: paddock_quorum_at_risk == 1
         for: 5m

@@ -101,6 +101,9 @@ bool zk_election_receive(zk_election_t *election, int64_t sid, zk_str_t bytes, i
  * each quorum of the other. */
 bool zk_election_has_our_voters(const zk_election_t *election, int64_t sid);
 
+/* Did SID last send a list under which a quorum needs none of our voters? */
+bool zk_election_could_secede(const zk_election_t *election, int64_t sid);
+
 /* Server SID has no running process: do not wait for its vote. */
 void zk_election_refused(zk_election_t *election, int64_t sid, int64_t mono_ms);
 

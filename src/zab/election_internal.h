@@ -75,6 +75,9 @@ void zk_election_join(zk_election_t *election, int32_t place, const zk_notificat
  * election. */
 bool zk_election_is_held_back(zk_election_t *election, const bool *agrees, int64_t mono_ms);
 
+/* Is this server the only voter of a list with other members?  Its quorum then shows nothing about another leader. */
+bool zk_election_asks_members(const zk_election_t *election);
+
 /* Should CANDIDATE be left out, because a voter with another list cannot vote for it, and the voters of both lists can
  * elect one of themselves? */
 bool zk_election_passes_over(const zk_election_t *election, int64_t candidate, int64_t mono_ms);

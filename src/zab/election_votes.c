@@ -7,7 +7,10 @@
 
 #include "base/mutation.h"
 
-enum { FINALIZE_WAIT_MS = 200 };
+enum {
+    FINALIZE_WAIT_MS = 200,
+    MEMBERS_WAIT_MS = 1000 /* for the members that a sole voter asks; they may need a new connection */
+};
 
 /* Whether two votes are equal depends on the version and state of their senders. */
 static bool is_same_vote(const ballot_t *ballot, const ballot_t *sought)
@@ -102,14 +105,15 @@ void zk_election_settle(zk_election_t *election, int64_t mono_ms)
 {
     const ballot_t sought = {true, ZK_SERVER_LOOKING, 0, election->proposal};
     bool agrees[ZK_VOTERS_MAX] = {false};
+    const bool asks_members = zk_election_asks_members(election);
 
     if (election->options->is_observer || !is_carried(election, &sought, agrees)) {
         election->settle_mono_ms = 0;
         return;
     }
     if (election->settle_mono_ms == 0)
-        election->settle_mono_ms = mono_ms + FINALIZE_WAIT_MS;
-    if (mono_ms < election->settle_mono_ms && !all_agree(election, agrees))
+        election->settle_mono_ms = mono_ms + (asks_members ? MEMBERS_WAIT_MS : FINALIZE_WAIT_MS);
+    if (mono_ms < election->settle_mono_ms && (asks_members || !all_agree(election, agrees)))
         return;
     if (!zk_election_is_held_back(election, agrees, mono_ms))
         decide(election, &election->proposal, agrees, mono_ms);

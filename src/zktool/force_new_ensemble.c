@@ -246,6 +246,21 @@ static apr_status_t force(last_member_t *survivor, bool is_confirmed, zk_note_t 
     return rv == APR_SUCCESS ? apply(survivor, note) : rv;
 }
 
+static void print_next_steps(const last_member_t *survivor)
+{
+    FILE *out = survivor->tool->out;
+
+    fprintf(out, "Server %" PRId64 " is now the only voter. Start it, then replace the other members.\n",
+            survivor->config->server_id);
+    if (survivor->config->reconfig_enabled)
+        fputs("Add them one at a time with 'zkserver join', as lost-quorum.md describes.\n", out);
+    else
+        fputs("The server list is static, so do not start them with their usual zoo.cfg yet. When all are ready:\n"
+              "  1. Stop this server, put its previous zoo.cfg back, and start it.\n"
+              "  2. Start the others one at a time, each with only myid in its data directories.\n"
+              "Service resumes when all are running. See lost-quorum.md.\n", out);
+}
+
 int zk_tool_force_new_ensemble(zk_tool_t *tool, const zk_arguments_t *arguments)
 {
     last_member_t survivor = {.tool = tool};
@@ -262,7 +277,6 @@ int zk_tool_force_new_ensemble(zk_tool_t *tool, const zk_arguments_t *arguments)
     apr_pool_destroy(survivor.pool); /* releases the lock */
     if (rv != APR_SUCCESS)
         return zk_tool_report(tool, &note);
-    fprintf(tool->out, "Server %" PRId64 " is now the only voter. Start it, then replace the other members.\n",
-            survivor.config->server_id);
+    print_next_steps(&survivor);
     return ZK_TOOL_OK;
 }

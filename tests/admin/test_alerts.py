@@ -150,6 +150,19 @@ def another_program_fills_the_disk(build):
     yield server
 
 
+@trigger('TwoLeaders', 'critical', 'there are two leaders')
+def a_member_leads_alone(build):
+    ensemble = three(build)
+    for member in ensemble:
+        listed = [member] if member.sid == 1 else ensemble
+        member.members, member.cfg['standaloneEnabled'] = [one.sid for one in listed], 'false'
+        member.cfg.update({f'server.{one.sid}': f'{one.server_line()};{one.address}' for one in listed})
+    for sid in 2, 3:
+        ensemble[sid].launch()
+    ensemble.settle()[1].start()
+    yield ensemble[2]
+
+
 @trigger('LogLost', 'critical', 'its transaction log is gone')
 def the_data_directory_is_deleted(build):
     server = standalone(build)

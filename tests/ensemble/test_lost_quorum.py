@@ -194,8 +194,10 @@ def test_health_advises_no_restart_on_either_side_of_a_split(build):
         member.port = 2181
     start_with_data(ensemble).kill_all()
     force(build, one, '--yes')
+    ensemble.network.cut_only(1, [2, 3])
     start_again(ensemble, [2, 3])
     one.start(keep_config=True)
+    ensemble.network.heal()
     for member in one, two:
         report = run(*member.prefix, build.server, 'health', member.config_path, code=1).stdout
         assert 'Two ensembles may be accepting writes' in report and 'restart the changed members' not in report
@@ -259,3 +261,29 @@ def test_readdress_moves_a_stopped_ensemble(build, reconfig):
     for member in start_again(ensemble):
         client = Client(member)
         assert client.get('/kept') == b'x' and client.get('/zookeeper/config').count(b'=localhost:') == 3
+
+
+def test_the_survivor_does_not_serve_rebuilt_members_with_the_old_static_list(build):
+    one, two, _ = ensemble = start_with_data(Ensemble([build.server] * 3))
+    ensemble.kill_all()
+    assert 'The server list is static' in force(build, one, '--yes')
+    one.start(keep_config=True)
+    shutil.rmtree(two.data_dir + '/version-2')
+    two.launch(keep_config=True)
+    wait_for(lambda: 'is not served' in one.log() or two.role(), 'the decision')
+    assert ensemble.roles() == {1: 'leader', 2: None}
+
+
+@EITHER_LIST
+def test_the_survivor_does_not_begin_to_lead_beside_an_old_leader(build, reconfig):
+    one, two, three = ensemble = start_with_data(Ensemble([build.server] * 3, cfg={'reconfigEnabled': reconfig}))
+    ensemble.kill_all()
+    force(build, one, '--yes')
+    start_again(ensemble, [2, 3])
+    one.launch(keep_config=True)
+    wait_for(lambda: 'no leader is elected' in one.log() or one.role(), 'the decision')
+    Client(two).create('/undisturbed')
+    assert one.role() is None
+    two.kill()
+    three.kill()
+    one.wait_until_serving()
