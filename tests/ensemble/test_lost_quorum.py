@@ -286,4 +286,5 @@ def test_the_survivor_does_not_begin_to_lead_beside_an_old_leader(build, reconfi
     assert one.role() is None
     two.kill()
     three.kill()
-    one.wait_until_serving()
+    one.stop()
+    assert Client(one.start(keep_config=True)).exists('/kept')
