@@ -207,6 +207,12 @@ bool zk_dial_has_reached_host(const zk_dial_t *dial)
     return dial->dialer->progress != ZK_DIALER_NO_RESPONSE || dial->state == ZK_DIAL_CONNECTED;
 }
 
+bool zk_dial_was_accepted(const zk_dial_t *dial)
+{
+    return dial->state == ZK_DIAL_CONNECTED ||
+           (zk_dial_has_reached_host(dial) && !APR_STATUS_IS_ECONNREFUSED(dial->dialer->status));
+}
+
 const char *zk_dial_refusal(const zk_dial_t *dial)
 {
     return dial->dialer->rejection.text;

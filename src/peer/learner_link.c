@@ -174,6 +174,9 @@ static void listen_on(zk_peers_t *peers, zk_peer_port_t **ports)
 
     peers->listening = ports;
     for (port = *ports; port != NULL; port = port->next) {
+        if (port->is_tested)
+            zk_peer_port_close(port);
+        port->is_tested = false;
         port->next_try_ms = 0;
         zk_peer_port_open(port, peers->now_ms);
     }

@@ -137,6 +137,8 @@ apr_status_t zk_dial_status(const zk_dial_t *dial);
 bool zk_dial_is_unanswered(const zk_dial_t *dial);
 /* True if a host has accepted or actively refused a TCP connection. */
 bool zk_dial_has_reached_host(const zk_dial_t *dial);
+/* True if a host has accepted a TCP connection, even if it has closed it since. */
+bool zk_dial_was_accepted(const zk_dial_t *dial);
 /* Why a layer or a certificate made an attempt fail; "" if none did. */
 const char *zk_dial_refusal(const zk_dial_t *dial);
 /* If a layer or a certificate made an attempt fail, log that and return true. */
@@ -194,6 +196,7 @@ typedef struct zk_peer_port {
     int32_t tries_left; /* -1: for ever */
     int64_t next_try_ms;
     bool warned;
+    bool is_tested;      /* it is open only for probes, and closes each connection */
     bool lacked_name;    /* the host had no address at the last try */
     zk_lookup_t *lookup; /* of the host, and its result for as long as it can be bound */
     apr_pool_t *pool;    /* of the listener; NULL: not bound */
@@ -435,6 +438,7 @@ struct zk_peers {
     bool is_settled; /* see zk_peers_set_settled */
     zk_peer_port_t *election_ports, *quorum_ports, *observer_ports;
     zk_peer_port_t **listening; /* for learners: one of the last two; NULL: none */
+    int64_t port_test_end_ms;   /* when the quorum ports that are open for probes close; 0: none is */
     zk_buffer_t hello;
     zk_remote_t *remotes;
     int strangers;

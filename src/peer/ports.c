@@ -40,7 +40,7 @@ static void admit(zk_peer_port_t *port, apr_socket_t *socket, apr_pool_t *pool)
 {
     zk_stream_t stream = {0};
 
-    if (zk_socket_tune(socket, port->keepalive) == APR_SUCCESS &&
+    if (!port->is_tested && zk_socket_tune(socket, port->keepalive) == APR_SUCCESS &&
         zk_stream_open(&stream, socket, port->peers->options.accept_layer, NULL) == APR_SUCCESS)
         port->enter(port->peers, stream, pool);
     else
@@ -197,7 +197,8 @@ static void look_up_again(zk_peer_port_t *ports, const zk_peer_port_t *late)
 
 static void finish_opening(zk_peer_port_t *port)
 {
-    log_bound(port);
+    if (!port->is_tested)
+        log_bound(port);
     if (port->warned || port->lacked_name) {
         look_up_again(port->peers->quorum_ports, port);
         look_up_again(port->peers->observer_ports, port);

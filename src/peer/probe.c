@@ -3,17 +3,23 @@
  * A probe connects to the election port like a link for votes: DNS lookup, TLS, initial message, SASL.  The initial
  * message is marked, so the target applies its usual checks, responds, and closes the connection.
  *
- * Only a leader listens on its quorum port.  For any other target, a refused connection shows that no firewall drops
- * packets to that port.  For the leader, a member that cannot join reports the failure of its last real connection.
+ * Only a leader listens on its quorum port, so a follower opens that port for the duration of a probe, and closes each
+ * connection at once.  If the target does not, a refused connection at least shows that no firewall drops packets.  For
+ * the leader, a member that cannot join reports the failure of its last real connection.
  *
  * Protocol: docs/developing/quorum-protocol.md, "Probes". */
 #include "peer/probe.h"
+
+#include <string.h>
 
 #include "base/plat.h"
 #include "base/plat_service.h"
 #include "peer/peer_internal.h"
 
 enum { RESPONSE_BYTES = 9 };
+
+/* The last byte of the response: the state of the target's quorum port.  Release 0.4.0 reads it as a boolean. */
+enum { PORT_UNTESTED = 0, PORT_CLOSED = 1, PORT_OPEN = 2, PORT_UNUSABLE = 3 };
 
 typedef enum peer_probe_phase { IDLE, CONNECTING, HANDSHAKE, QUORUM_PORT } peer_probe_phase_t;
 
@@ -25,6 +31,7 @@ struct zk_peer_probe {
     zk_dial_t *dial;
     zk_peer_link_t link; /* in HANDSHAKE */
     zk_buffer_t in;
+    uint8_t port_state;
     char host[ZK_PEER_HOST_BYTES];
     /* Of the last finished probe. */
     int64_t finished_ms;
@@ -130,9 +137,12 @@ static void read_response(zk_peer_probe_t *probe)
 {
     zk_reader_t reader = zk_reader(zk_buffer_bytes(&probe->in), RESPONSE_BYTES);
 
+    probe->port_state = zk_buffer_bytes(&probe->in)[RESPONSE_BYTES - 1];
     if (zk_read_long(&reader) != probe->sid)
         finish(probe, ZK_PROBE_FAILED, "another server responds at its address");
-    else if (zk_read_bool(&reader))
+    else if (probe->port_state == PORT_UNUSABLE)
+        finish(probe, ZK_PROBE_NO_QUORUM_PORT, "that server cannot listen on it; see its log");
+    else if (probe->port_state != PORT_UNTESTED)
         start_dial(probe, ZK_PORT_QUORUM);
     else if (probe->peers->unreached_leader == probe->sid && probe->peers->leader_failure.text[0] != '\0')
         finish(probe, ZK_PROBE_NO_QUORUM_PORT, probe->peers->leader_failure.text);
@@ -168,10 +178,15 @@ static void continue_handshake(zk_peer_probe_t *probe)
         zk_net_guest_want(link->guest, zk_peer_login_is_busy(link) ? 0 : (unsigned)ZK_NET_GUEST_READ);
 }
 
+static bool has_reached_port(const zk_peer_probe_t *probe)
+{
+    return probe->port_state == PORT_OPEN ? zk_dial_was_accepted(probe->dial) : zk_dial_has_reached_host(probe->dial);
+}
+
 static void continue_dial(zk_peer_probe_t *probe)
 {
     zk_dial_tick(probe->dial, probe->peers->now_ms);
-    if (probe->phase == QUORUM_PORT && zk_dial_has_reached_host(probe->dial))
+    if (probe->phase == QUORUM_PORT && has_reached_port(probe))
         succeed(probe);
     else if (zk_dial_state(probe->dial) == ZK_DIAL_FAILED)
         fail_dial(probe, probe->phase == QUORUM_PORT ? ZK_PROBE_NO_QUORUM_PORT : ZK_PROBE_FAILED);
@@ -188,10 +203,22 @@ static void remove_probe(zk_peer_probe_t **at)
     zk_free(probe);
 }
 
+/* In an election, learners must find the port closed until this server leads, so that they try again. */
+static void end_port_test(zk_peers_t *peers)
+{
+    if (peers->port_test_end_ms == 0 || (peers->is_settled && peers->now_ms < peers->port_test_end_ms))
+        return;
+    peers->port_test_end_ms = 0;
+    for (zk_peer_port_t *port = peers->quorum_ports; port != NULL; port = port->next)
+        if (port->is_tested)
+            zk_peer_port_close(port);
+}
+
 bool zk_peers_probe_tick(zk_peers_t *peers)
 {
     bool is_busy = false;
 
+    end_port_test(peers);
     peers->has_probe_results = false;
     for (zk_peer_probe_t **at = &peers->probes; *at != NULL;) {
         zk_peer_probe_t *probe = *at;
@@ -216,13 +243,48 @@ void zk_peers_probe_destroy(zk_peers_t *peers)
         remove_probe(&peers->probes);
 }
 
+/* Members on one machine can share a quorum port, because only the leader needs it. */
+static bool shares_quorum_port(const zk_peers_t *peers)
+{
+    const zk_server_list_t *servers = peers->options.servers;
+    const zk_member_t *self = zk_server_list_find(servers, peers->options.self);
+
+    for (int32_t i = 0; self != NULL && i < servers->count; i++) {
+        const zk_member_address_t *other = &servers->members[i].addresses[0];
+
+        if (&servers->members[i] != self && other->quorum_port == self->addresses[0].quorum_port &&
+            strcmp(other->host, self->addresses[0].host) == 0)
+            return true;
+    }
+    return self == NULL || self->addresses[0].quorum_port == peers->options.observer_port;
+}
+
+static uint8_t begin_port_test(zk_peers_t *peers)
+{
+    bool is_windows = plat_service_can_install(); /* its firewall drops packets to any port without a listener */
+    bool is_open = false, has_failed = false;
+
+    if (peers->listening == &peers->quorum_ports || is_windows)
+        return PORT_UNTESTED;
+    if (!peers->is_settled || shares_quorum_port(peers))
+        return PORT_CLOSED;
+    peers->port_test_end_ms = plat_monotonic_ms() + ZK_PEER_PROBE_MS;
+    for (zk_peer_port_t *port = peers->quorum_ports; port != NULL; port = port->next) {
+        port->is_tested = true;
+        port->next_try_ms = 0;
+        is_open |= zk_peer_port_open(port, peers->now_ms);
+        has_failed |= port->warned;
+        zk_peer_port_look_up(port); /* after a failure, for the next attempt */
+    }
+    return is_open ? PORT_OPEN : has_failed ? PORT_UNUSABLE : PORT_CLOSED;
+}
+
 void zk_peer_probe_respond(zk_peer_link_t *link)
 {
-    const zk_peers_t *peers = link->peers;
-    bool is_windows = plat_service_can_install(); /* its firewall drops packets to any port without a listener */
+    const uint8_t port_state = begin_port_test(link->peers);
 
-    zk_write_long(&link->out, peers->options.self);
-    zk_write_bool(&link->out, peers->listening != &peers->quorum_ports && !is_windows);
+    zk_write_long(&link->out, link->peers->options.self);
+    zk_buffer_append(&link->out, &port_state, 1);
     (void)zk_peer_link_write(link);
 }
 

@@ -27,6 +27,7 @@
 enum {
     ASK_MS = 5000,       /* for the answers to HANDOVER_ASK */
     STOP_ASK_MS = 1000,  /* the same, if this server is to stop */
+    PREFERRED_MS = 300,  /* of those times, for a preferred voter although another one is ready */
     SUCCESSOR_MS = 1500, /* for the successor to begin, and then for its quorum to connect */
     REPEAT_MS = 600000,  /* between voluntary handovers for one cause */
     ELECTED_MS = 400     /* after their last vote the others have decided: twice their wait for a better one */
@@ -341,9 +342,8 @@ static bool is_supported(const zk_zab_t *zab, const zk_peer_t *candidate)
 }
 
 /* The successor, if one is ready: of several the one that an election would choose. */
-static const zk_peer_t *choose(const zk_zab_t *zab)
+static const zk_peer_t *choose_among(const zk_zab_t *zab, int64_t named)
 {
-    int64_t named = zab->handover.view.successor;
     const zk_peer_t *best = NULL;
     int32_t i;
 
@@ -356,6 +356,22 @@ static const zk_peer_t *choose(const zk_zab_t *zab)
             best = peer;
     }
     return best != NULL && is_supported(zab, best) ? best : NULL;
+}
+
+static const zk_peer_t *choose(const zk_zab_t *zab)
+{
+    const int64_t named = zab->handover.view.successor;
+    const int64_t began_ms = zab->handover.until_ms - (zab->shuts_down ? STOP_ASK_MS : ASK_MS);
+    bool awaits_preferred = false;
+
+    for (int32_t i = 0; named == ZK_HANDOVER_ANY && i < zab->preference.count; i++) {
+        const zk_peer_t *peer = find_follower(zab, zab->preference.sids[i]);
+
+        if (peer != NULL && choose_among(zab, peer->sid) != NULL && !ZK_MUTATION(handover_ignores_preference))
+            return peer;
+        awaits_preferred |= peer != NULL && knows_handover(peer) && zab->now_ms < began_ms + PREFERRED_MS;
+    }
+    return awaits_preferred ? NULL : choose_among(zab, named);
 }
 
 static void lead_on(zk_zab_t *zab, zk_zab_outputs_t *outputs)

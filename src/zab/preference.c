@@ -344,7 +344,8 @@ static void explain_voter(const zk_zab_t *zab, int64_t sid, zk_buffer_t *out)
     else if (refusal != ZK_HANDOVER_POSSIBLE)
         zk_buffer_printf(out, "waits because %s", zk_handover_refusal_text(refusal));
     else if (wait_ms > 0)
-        zk_buffer_printf(out, "waits %" PRId64 " s for the limit of one handover in ten minutes", wait_ms / 1000 + 1);
+        zk_buffer_printf(out, "waits %" PRId64 " s for the limit of one handover in ten minutes, "
+                         "because the last one failed or did not last", wait_ms / 1000 + 1);
     else if (peer->preference.failure != NULL)
         zk_buffer_printf(out, "%s", peer->preference.failure);
     else if (peer->preference.healthy_polls <= HEALTHY_POLLS)

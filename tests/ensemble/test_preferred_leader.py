@@ -1,11 +1,14 @@
 """Tests preferredLeaders on real servers. The simulator tests its timing rules."""
 
+import socket
+
 import pytest
 
 from ensemble import steps
 from ensemble.breakable import ask
 from harness.client import Client
 from harness.network import Hosts
+from harness.processes import run
 from harness.server import LEADER, Server
 from harness.waiting import PATIENCE, let_pass, wait_for
 
@@ -43,6 +46,22 @@ def test_the_setting_is_reloaded_and_health_says_why_no_preferred_voter_leads(ou
 
 def test_a_standalone_server_reports_the_setting_as_ignored(ours):
     assert 'preferredLeaders is set and has no effect' in Server(ours, {'preferredLeaders': 1}).start().log()
+
+
+def test_no_handover_goes_to_a_voter_whose_quorum_port_is_taken(ours):
+    one, _, three = steps.patient([ours] * 3).start(leader=3)
+    with socket.create_server((one.host, one.quorum_port)):
+        assert 'cannot listen on it' in run(ours, 'handover', '1', three.config_path, code=1, merged=True).stdout
+    wait_for(lambda: run(ours, 'handover', '1', three.config_path, code=None).returncode == 0, 'the handover')
+
+
+@pytest.mark.root
+def test_no_handover_goes_to_a_voter_whose_firewall_rejects_its_quorum_port(ours):
+    one, _, three = steps.patient([ours] * 3, network=Hosts(3)).start(leader=3)
+    run(*one.prefix, 'nft', 'add table ip test; add chain ip test input { type filter hook input priority 0; }; '
+        f'add rule ip test input tcp dport {one.quorum_port} reject')
+    said = run(*three.prefix, ours, 'handover', '1', three.config_path, code=1, merged=True).stdout
+    assert 'cannot reach the quorum port of server 1' in said
 
 
 @pytest.mark.long

@@ -249,6 +249,17 @@ static void commanded(sim_t *sim, int variant)
     expect_change(&run, 55, 3);
 }
 
+static void planned_handover(sim_t *sim, int variant)
+{
+    (void)begin(sim, "13", "13", "13");
+    story_slow_disk(sim, &sim->servers[0], 5);
+    story_commits(sim, 2 + variant);
+    sim_hand_over(sim, &sim->servers[2], -1);
+    story_pass(sim, 1000);
+    if (!sim_server_leads(sim, &sim->servers[0]))
+        sim_fail(sim, "the preferred voter does not take over");
+}
+
 static void little_memory(sim_config_t *config)
 {
     defaults(config);
@@ -324,6 +335,8 @@ const story_t sim_stories_preferences[] = {
      defaults, commanded, 2},
     {"pref disk", "a handover for the disk lasts ten minutes", "preference_undoes_disk", little_memory,
      left_for_disk, 1},
+    {"pref planned", "a planned handover chooses a preferred voter", "handover_ignores_preference", defaults,
+     planned_handover, 6},
     {"pref slow", "a preference waits while all disks are slow", "preference_ignores_latency", defaults, slow_disks, 1},
     {"pref blocked", "... and while a member could not connect", "preference_ignores_probes", defaults, unreachable, 2},
     {"pref idle", "one slow write does not block a preference", "slow_write_never_expires", defaults, idle, 2},
