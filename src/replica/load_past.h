@@ -1,4 +1,4 @@
-/* load_past.h -- passes the transactions that a loaded snapshot already contains to the replica. */
+/* load_past.h -- passes what a member has stored besides its tree to the replica: older transactions and epochs. */
 #ifndef ZK_REPLICA_LOAD_PAST_H
 #define ZK_REPLICA_LOAD_PAST_H
 
@@ -8,7 +8,15 @@
 /* After a load: see zk_zab_load_past.  The transaction is not applied. */
 void zk_replica_load_past(zk_replica_t *replica, int64_t zxid, zk_str_t payload);
 
-/* Also compare histories by the znodes, which outlive the logs.  SOURCE must provide the access to the logs. */
-void zk_replica_compare_ancestry(zk_replica_t *replica, zk_ancestry_source_t source);
+struct zk_stored_state {
+    int64_t accepted_epoch, current_epoch;
+    bool may_vote; /* false: there is no usable state, so this server has no vote until a leader has sent it one */
+    zk_zab_standing_t standing;
+    int64_t damaged_zxid;       /* without a vote: the last zxid in its files, or ZK_HELD_UNKNOWN */
+    bool has_standalone_writes; /* its history ends with writes that it acknowledged as a standalone server */
+    /* Access to the logs, as in zk_ancestry_source_t.  The function is required. */
+    bool (*lacks_change)(const void *logs, zk_mark_t change, bool *is_logged);
+    const void *logs;
+};
 
 #endif

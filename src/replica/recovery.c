@@ -248,12 +248,17 @@ static zk_mark_t find_change(void *baton, int64_t zxid, int64_t znodes_max)
     return latest;
 }
 
-void zk_replica_compare_ancestry(zk_replica_t *replica, zk_ancestry_source_t source)
+void zk_recovery_take_stored(zk_replica_t *replica, const zk_stored_state_t *stored)
 {
-    source.describe = describe_ancestry;
-    source.find_change = find_change;
-    source.tree = replica;
+    const zk_ancestry_source_t source = {describe_ancestry, find_change, stored->lacks_change, replica, stored->logs};
+
+    ZK_ASSERT(stored->lacks_change != NULL);
     zk_zab_set_ancestry(replica->zab, &source);
+    zk_zab_set_standing(replica->zab, stored->standing);
+    if (!stored->may_vote)
+        zk_zab_held(replica->zab, stored->damaged_zxid);
+    else if (stored->has_standalone_writes)
+        zk_zab_held(replica->zab, zk_zab_last_logged(replica->zab));
 }
 
 bool zk_replica_load_txn(zk_replica_t *replica, const zk_txn_decoded_t *txn, zk_str_t payload)

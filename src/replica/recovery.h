@@ -31,4 +31,7 @@ void zk_recovery_trust_digests(zk_replica_t *replica);
 /* Pass the tree's digest to zab, which compares histories by it.  This does not depend on digest.enabled. */
 void zk_recovery_report_digest(zk_replica_t *replica);
 
+/* Tell zab what the loaded data is worth, and how to compare it with that of a leader. */
+void zk_recovery_take_stored(zk_replica_t *replica, const zk_stored_state_t *stored);
+
 #endif

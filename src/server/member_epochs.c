@@ -7,10 +7,11 @@
 #include "server/server_internal.h"
 #include "store/held.h"
 #include "store/standalone_run.h"
+#include "zab/lacking.h"
 
-/* Give the replica the highest zxid that a server without a vote had: if the others have as much,
+/* The highest zxid that a server without a vote had: if the others have as much,
  * they need not wait for an operator. */
-static void tell_held(zk_server_t *server, int64_t last_zxid)
+static int64_t find_held(zk_server_t *server, int64_t last_zxid)
 {
     zk_note_t note;
     int64_t held = 0;
@@ -21,48 +22,51 @@ static void tell_held(zk_server_t *server, int64_t last_zxid)
     rv = zk_store_held_zxid(server->store, &held, scratch, &note);
     apr_pool_destroy(scratch);
     if (rv == APR_SUCCESS)
-        zk_replica_held(server->replica, held > last_zxid ? held : last_zxid);
-    else
-        zk_warn("How much the damaged files hold is not known: %s", note.text);
+        return held > last_zxid ? held : last_zxid;
+    zk_warn("How much the damaged files hold is not known: %s", note.text);
+    return ZK_HELD_UNKNOWN;
 }
 
 /* If the epochs cannot be right this server has no vote, because it may have acknowledged a leader's
  * epoch that is now lost; a server that is the only voter has acknowledged none to others. */
-apr_status_t zk_server_load_epochs(zk_server_t *server, int64_t last_zxid, zk_epochs_t *epochs,
-                                   bool *may_vote, zk_note_t *note)
+apr_status_t zk_server_load_epochs(zk_server_t *server, int64_t last_zxid, zk_stored_state_t *stored, zk_note_t *note)
 {
+    zk_epochs_t epochs = {0};
     bool may_vote_before = true;
     apr_pool_t *scratch;
     apr_status_t rv;
 
     apr_pool_create_ex(&scratch, server->pool, zk_pool_abort, NULL);
+    *stored = (zk_stored_state_t){.may_vote = true, .lacks_change = zk_past_logs_lack_change, .logs = server->store};
     zk_past_logs_load(server->store, server->replica, scratch);
     rv = zk_store_update_vote(server->store, last_zxid, scratch, note);
     if (rv == APR_SUCCESS)
         rv = zk_store_may_vote(server->store, &may_vote_before, scratch, note);
     if (rv == APR_SUCCESS)
-        rv = zk_epoch_load(server->store, last_zxid, epochs, scratch, note);
+        rv = zk_epoch_load(server->store, last_zxid, &epochs, scratch, note);
     if (rv == APR_SUCCESS && may_vote_before && server->config->servers->voters_count == 1)
         rv = zk_store_has_state(server->store, scratch, note);
     if (rv == APR_SUCCESS)
-        rv = zk_store_may_vote(server->store, may_vote, scratch, note);
-    if (rv == APR_SUCCESS && *may_vote && zk_standalone_run_has_writes(server->store, last_zxid, scratch)) {
+        rv = zk_store_may_vote(server->store, &stored->may_vote, scratch, note);
+    if (rv == APR_SUCCESS && stored->may_vote && zk_standalone_run_has_writes(server->store, last_zxid, scratch)) {
         zk_warn("This member has acknowledged writes as a standalone server: it follows only a leader that has them");
-        zk_replica_held(server->replica, last_zxid);
+        stored->has_standalone_writes = true;
     }
     apr_pool_destroy(scratch);
     if (rv != APR_SUCCESS)
         return rv;
-    *may_vote = *may_vote && last_zxid >= 0;
-    if (!*may_vote) {
+    stored->accepted_epoch = epochs.accepted;
+    stored->current_epoch = epochs.current;
+    stored->may_vote = stored->may_vote && last_zxid >= 0;
+    if (!stored->may_vote) {
         zk_warn("This server has no state that counts: it follows, and votes once it has one");
-        tell_held(server, last_zxid);
-    } else if (epochs->is_restored) {
+        stored->damaged_zxid = find_held(server, last_zxid);
+    } else if (epochs.is_restored) {
         zk_info("This server has restored data: it counts until a member is found that the ensemble has served with");
-        zk_replica_set_standing(server->replica, ZK_ZAB_RESTORED);
-    } else if (epochs->is_refused) {
+        stored->standing = ZK_ZAB_RESTORED;
+    } else if (epochs.is_refused) {
         zk_warn("The ensemble began again without the data of this server: it leads only members without data");
-        zk_replica_set_standing(server->replica, ZK_ZAB_REFUSED);
+        stored->standing = ZK_ZAB_REFUSED;
     }
     return APR_SUCCESS;
 }

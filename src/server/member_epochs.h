@@ -2,6 +2,7 @@
 #ifndef ZK_SERVER_MEMBER_EPOCHS_H
 #define ZK_SERVER_MEMBER_EPOCHS_H
 
+#include "replica/load_past.h"
 #include "server/server.h"
 #include "store/store.h"
 
@@ -9,8 +10,7 @@
 apr_status_t zk_server_forget_epochs(zk_server_t *server, zk_note_t *note);
 
 /* After it, which ends at LAST_ZXID (-1: there is none): what zk_replica_join needs. */
-apr_status_t zk_server_load_epochs(zk_server_t *server, int64_t last_zxid, zk_epochs_t *epochs,
-                                   bool *may_vote, zk_note_t *note);
+apr_status_t zk_server_load_epochs(zk_server_t *server, int64_t last_zxid, zk_stored_state_t *stored, zk_note_t *note);
 
 /* After the load of a standalone server: see zk_standalone_run_begin.  A failure is logged. */
 void zk_server_record_standalone(zk_server_t *server, int64_t last_zxid);

@@ -38,8 +38,7 @@ static bool read_up_to(const zk_store_t *store, const char *path, zk_mark_t chan
     return is_found;
 }
 
-/* True if the logs have another transaction at the zxid of CHANGE, or pass over that zxid without a gap. */
-static bool lacks_change(const void *logs, zk_mark_t change, bool *is_logged)
+bool zk_past_logs_lack_change(const void *logs, zk_mark_t change, bool *is_logged)
 {
     const zk_store_t *store = logs;
     zk_log_link_t link = {.seen = -1};
@@ -73,7 +72,6 @@ void zk_past_logs_load(const zk_store_t *store, zk_replica_t *replica, apr_pool_
     const zk_data_file_t *files;
     size_t count;
 
-    zk_replica_compare_ancestry(replica, (zk_ancestry_source_t){.lacks_change = lacks_change, .logs = store});
     if (zk_data_files_list(&files, &count, zk_store_log_dir(store), "log", scratch, NULL) != APR_SUCCESS)
         return;
     while (count > 0 && files[count - 1].zxid > base)

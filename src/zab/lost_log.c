@@ -7,6 +7,7 @@
 #include "zab/lost_log.h"
 
 #include "base/log.h"
+#include "base/mutation.h"
 #include "zab/machine.h"
 
 zk_log_state_t zk_zab_log_state(const zk_zab_t *zab)
@@ -23,7 +24,7 @@ void zk_lost_log_progress(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
     const bool is_blocked = zk_zab_is_log_blocked(zab);
 
-    if (!zab->log_state.is_lost || !zk_machine_has_role(zab))
+    if (!zab->log_state.is_lost || !zk_machine_has_role(zab) || ZK_MUTATION(lost_log_ignored))
         return;
     if (zab->state != ZK_SERVER_LEADING && is_blocked) {
         zk_warn("Leaving the leader: this server cannot store writes");

@@ -7,6 +7,7 @@
 #include <apr_general.h>
 
 #include "base/log.h"
+#include "../lib/stored_state.h"
 #include "replica/replica.h"
 #include "wire/packet.h"
 #include "zab/election.h"
@@ -102,7 +103,7 @@ static void start(int32_t self)
     logged = 0;
     is_closed = false;
     zk_actions_init(&actions);
-    zk_replica_join(replica, 0, 0, true, now_ms, now_ms, &actions);
+    zk_test_join(replica, 0, 0, now_ms, &actions);
     zk_actions_free(&actions);
     zk_server_list_release(servers);
 }

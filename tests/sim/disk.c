@@ -280,8 +280,7 @@ void sim_disk_truncate(sim_disk_t *disk, int64_t zxid)
 
     while (keep > 0 && disk->snapshots[keep - 1].zxid > zxid)
         keep--;
-    if (!ZK_MUTATION(trunc_keeps_newer_snapshots))
-        drop_snapshots(disk, keep);
+    drop_snapshots(disk, keep);
     cut_to(disk, sim_disk_above(disk, zxid));
     disk->synced = disk->count;
     if (disk->promised_zxid > zxid)

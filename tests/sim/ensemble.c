@@ -13,6 +13,7 @@
 #include <string.h>
 
 #include "base/mutation.h"
+#include "replica/load_past.h"
 #include "sim/packets.h"
 #include "wire/codec.h"
 
@@ -162,7 +163,7 @@ bool sim_server_leads(const sim_t *sim, const sim_server_t *server)
 
 /* Read the epochs from the files, and repair them after a crash between a record and
  * currentEpoch. */
-static void settle_epochs(sim_t *sim, sim_server_t *server)
+static void settle_epochs(sim_t *sim, sim_server_t *server, zk_stored_state_t *stored)
 {
     sim_disk_t *disk = &server->disk;
     int64_t epoch = sim_server_delivered(server) >> 32;
@@ -170,11 +171,11 @@ static void settle_epochs(sim_t *sim, sim_server_t *server)
     if (disk->restored_epoch != 0 && disk->current_epoch == 0 && !ZK_MUTATION(restored_epoch_counts) &&
         sim_server_delivered(server) == disk->restored_epoch << 32) {
         disk->has_epochs = true;
-        zk_replica_set_standing(server->replica, ZK_ZAB_RESTORED);
+        stored->standing = ZK_ZAB_RESTORED;
         return;
     }
     if (disk->refused_epoch != 0 && disk->refused_epoch == disk->current_epoch)
-        zk_replica_set_standing(server->replica, ZK_ZAB_REFUSED);
+        stored->standing = ZK_ZAB_REFUSED;
     if (!disk->has_epochs) {
         disk->accepted_epoch = disk->current_epoch = epoch;
         disk->has_epochs = true;
@@ -203,17 +204,36 @@ static void put_aside(sim_t *sim, sim_server_t *server)
     sim_server_first_snapshot(server, 0);
 }
 
+/* Does the work of src/server/past_logs.c. */
+static bool lacks_change(const void *logs, zk_mark_t change, bool *is_logged)
+{
+    enum { TIME_LOW_OFFSET = 24 }; /* in the header of a record */
+    const sim_disk_t *disk = logs;
+    size_t at = sim_disk_above(disk, change.zxid - 1);
+
+    *is_logged = false;
+    for (size_t i = 0; i <= at; i++)
+        if (i == disk->count || disk->records[i].damaged)
+            return false;
+    if (disk->records[at].zxid != change.zxid) /* these logs do not record whether they have a gap */
+        return false;
+    *is_logged = zk_get_u32(disk->records[at].blob->bytes + TIME_LOW_OFFSET) == change.crc;
+    return !*is_logged;
+}
+
 void sim_ensemble_join(sim_t *sim, sim_server_t *server, sim_recovery_t recovery)
 {
+    zk_stored_state_t stored = {.lacks_change = lacks_change, .logs = &server->disk};
+
     if (recovery == SIM_RECOVERY_DAMAGED)
         put_aside(sim, server);
     server->delivered = sim_server_delivered(server);
-    settle_epochs(sim, server);
-    if (server->disk.lost)
-        zk_replica_held(server->replica, server->disk.lost_zxid);
-    zk_replica_join(server->replica, server->disk.accepted_epoch, server->disk.current_epoch,
-                    !server->disk.lost || ZK_MUTATION(damaged_server_votes),
-                    sim_clock_wall_ms(&server->clock, sim->now_us),
+    settle_epochs(sim, server, &stored);
+    stored.accepted_epoch = server->disk.accepted_epoch;
+    stored.current_epoch = server->disk.current_epoch;
+    stored.may_vote = !server->disk.lost || ZK_MUTATION(damaged_server_votes);
+    stored.damaged_zxid = server->disk.lost_zxid;
+    zk_replica_join(server->replica, &stored, sim_clock_wall_ms(&server->clock, sim->now_us),
                     sim_clock_mono_ms(&server->clock, sim->now_us), &server->actions);
     sim_server_carry_out(sim, server);
 }

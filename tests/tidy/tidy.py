@@ -236,6 +236,18 @@ class House:
                     self.say("budget", path, text.count("\n", 0, match.start()) + 1,
                              f"a queue, or a bound of many megabytes, that no row of {table} names")
 
+    def check_mutations(self):
+        """A mutation that no scenario or seed names is dead code."""
+        texts = {path: (self.checkout / path).read_text(encoding="utf-8", errors="replace")
+                 for path in sources(self.checkout) if path.suffix == ".c"}
+        named = {name for path, text in texts.items() if path.parts[0] == "tests"
+                 for name in re.findall(r'"(\w+)"', text)}
+        for path, text in texts.items():
+            for match in re.finditer(r"ZK_MUTATION\((\w+)\)", text):
+                if match[1] not in named:
+                    self.say("tests", path, text.count("\n", 0, match.start()) + 1,
+                             f"no test names the mutation {match[1]}")
+
     def check_generated(self):
         done = subprocess.run([sys.executable, str(self.checkout / "docs/generate.py"), "--check"],
                               capture_output=True, text=True)
@@ -259,6 +271,7 @@ class House:
             self.say("types", path, line, what)
         self.check_keys()
         self.check_budget()
+        self.check_mutations()
         self.check_generated()
         rules = ["keys", "includes", "purity", "platform", "calls", "formats", "essay", "size", "width", "tabs", "marks",
                  "guards", "tests", "links", "generated", "budget", "harness", "types"]

@@ -405,6 +405,24 @@ static void disk_hangs_with_free_memory(sim_t *sim, int variant)
     expect_successor(sim, leader, 2, 2500); /* after syncLimit */
 }
 
+/* The log of the leader or of a follower is gone for five seconds. */
+static void log_is_lost(sim_t *sim, int variant)
+{
+    sim_server_t *leader = begin(sim, variant), *server = variant % 2 == 0 ? leader : story_follower(sim, 0);
+    zk_event_t event = {.type = ZK_EVENT_LOG_STATE, .log_state = {.is_lost = true, .has_waiting_write = true}};
+
+    sim_disk_hang(&server->disk, sim->now_us + 5 * SIM_SECOND, 0);
+    story_commits(sim, 2);
+    sim_server_step(sim, server, &event);
+    story_pass(sim, 1000);
+    if (zk_zab_is_serving(zk_replica_zab(server->replica)))
+        sim_fail(sim, "server %" PRId64 " keeps its role without a log", server->sid);
+    story_commits(sim, 10);
+    event.log_state = (zk_log_state_t){.is_lost = false};
+    sim_server_step(sim, server, &event);
+    story_leader(sim, 3);
+}
+
 static void next_disk_blocks(sim_t *sim, int variant)
 {
     hang_briefly(sim, hang_briefly(sim, begin(sim, variant)));
@@ -569,6 +587,8 @@ const story_t sim_stories_handovers[] = {
     {"blocks again", "... as does the next leader", "limit_blocks_commits", little_memory, next_disk_blocks, 2},
     {"hangs later", "all voters limit such handovers for ten minutes", "successor_ignores_cause", little_memory,
      limit_expires, 1},
+    {"lost log", "a member without a log gives way at once, and returns with it", "lost_log_ignored", all_know,
+     log_is_lost, 6},
     {"all disks", "disks that hang and are slow together cause no handover", "disks_not_compared", impatient,
      disks_together, 2},
     {"slow epoch", "a handover succeeds although all disks save the epoch slowly", "saved_epoch_times_out", all_know,

@@ -94,14 +94,114 @@ static void many_snapshots(sim_config_t *config)
     config->hand_over = 7; /* all servers offer the features of this release */
 }
 
+/* Make the records that the newest snapshot of SERVER covers unreadable, as if they were purged. */
+static void purge_log(sim_server_t *server)
+{
+    sim_disk_t *disk = &server->disk;
+
+    for (size_t i = 0; i < sim_disk_above(disk, sim_disk_newest(disk)->zxid); i++)
+        disk->records[i].damaged = true;
+}
+
+/* The others pass the zxid of OLD, purge their logs and restart, so only their tree describes their history. */
+static void outrun_and_purge(sim_t *sim, const sim_server_t *old)
+{
+    story_commits(sim, 200);
+    story_all_off(sim);
+    for (sim_server_t *server = sim->servers; server < sim->servers + 3; server++)
+        if (server != old) {
+            purge_log(server);
+            story_on(sim, server);
+        }
+}
+
+static void unrelated_without_logs(sim_t *sim, int variant)
+{
+    sim_server_t *old = begin_again(sim, 90 + variant, 1);
+
+    purge_log(old);
+    outrun_and_purge(sim, old);
+    meet(sim, old, 0);
+}
+
+static void current_release(sim_config_t *config)
+{
+    many_snapshots(config);
+    long_memory(config);
+}
+
+/* Two servers go back to the end of the first epoch, and repeat the second one.  Returns the third, which has the same
+ * oldest znodes.  With HAS_SNAPSHOTS, it has taken snapshots in its second epoch. */
+static sim_server_t *fork_history(sim_t *sim, int variant, bool has_snapshots)
+{
+    sim_server_t *old = &sim->servers[variant % 3];
+    int64_t epoch = 0;
+    const sim_disk_t *disk = &sim->servers[(variant + 1) % 3].disk; /* it keeps its whole log */
+    size_t common;
+
+    for (int i = 0; i < 2; i++) {
+        if (i == 1 && has_snapshots) {
+            sim->config.snap_count = 5;
+            story_on(sim, old);
+            story_pass(sim, 100);
+            long_memory(&sim->config);
+        }
+        story_all_on(sim);
+        epoch = story_leader(sim, 3)->disk.current_epoch;
+        story_commits(sim, 150);
+        story_all_off(sim);
+    }
+    story_new_history(sim);
+    sim->has_two_histories = true;
+    common = sim_disk_above(disk, epoch << 32);
+    for (size_t i = 0; i < common; i++)
+        sim_history_keep(sim, disk->records[i].zxid, disk->records[i].blob);
+    sim->config.snap_count = 5;
+    for (sim_server_t *server = sim->servers; server < sim->servers + 3; server++)
+        if (server != old) {
+            sim_disk_truncate(&server->disk, disk->records[common - 1].zxid);
+            server->disk.accepted_epoch = server->disk.current_epoch = epoch - 1;
+            story_on(sim, server);
+        }
+    return old;
+}
+
 /* OLD has a snapshot of its history and an unreadable log, so no transaction can be compared. */
 static void same_epoch_without_log(sim_t *sim, int variant)
 {
-    sim_server_t *old = begin_again(sim, 90 + variant, 1); /* so that the snapshot has znodes */
+    sim_server_t *old = fork_history(sim, variant, true);
 
-    story_commits(sim, 50);
+    story_commits(sim, 200);
     sim_disk_truncate(&old->disk, sim_disk_newest(&old->disk)->zxid);
-    old->disk.records[0].damaged = true;
+    purge_log(old);
+    meet(sim, old, 0);
+}
+
+static void forked_without_logs(sim_t *sim, int variant)
+{
+    sim_server_t *old = fork_history(sim, variant, false);
+
+    outrun_and_purge(sim, old);
+    meet(sim, old, 0);
+}
+
+/* Two servers begin empty beside the restored data of the third. */
+static void restored_beside_new(sim_t *sim, int variant)
+{
+    sim_server_t *old = &sim->servers[variant % 3];
+
+    story_leader(sim, 3);
+    story_commits(sim, 90);
+    story_all_off(sim);
+    sim_restore_one(sim, old, 8 * 70); /* late enough for the backup to have znodes */
+    story_new_history(sim);
+    sim->has_two_histories = true;
+    for (sim_server_t *server = sim->servers; server < sim->servers + 3; server++)
+        if (server != old) {
+            replace_disk(server);
+            story_on(sim, server);
+        }
+    story_commits(sim, 50);
     meet(sim, old, 0);
 }
 
@@ -317,7 +417,13 @@ const story_t sim_stories_histories[] = {
     {"same epoch", "a server with other transactions under the same zxids does not join",
      "histories_not_compared", long_memory, same_epoch, 12},
     {"same epoch, tree", "a server with another tree under the same zxid does not join", "trees_not_compared",
-     many_snapshots, same_epoch_without_log, 6},
+     current_release, same_epoch_without_log, 6},
+    {"unrelated", "the oldest znodes show another history when no log does", "ancestry_not_compared", many_snapshots,
+     unrelated_without_logs, 3},
+    {"forked", "the leader's latest change shows a fork of the same history", "change_not_compared", current_release,
+     forked_without_logs, 3},
+    {"restored kept", "an unrelated tree does not replace restored data", "restored_not_compared", current_release,
+     restored_beside_new, 3},
     {"refused", "a server that was refused wins no election", "refused_member_wins", short_memory,
      refused_and_restarted, 3},
     {"refused kept", "a server that was refused keeps its data", "refused_member_overwritten", short_memory,

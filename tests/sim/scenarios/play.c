@@ -57,7 +57,7 @@ static bool prove(const sim_run_options_t *options, const story_t *story)
 {
     sim_run_options_t mutated = *options;
     sim_outcome_t noticed;
-    int variant, count = 0;
+    int variant, count = 0, first = 0;
 
     if (story->mutation == NULL) {
         printf("%-12s has no mutation, its row says why\n", story->name);
@@ -69,10 +69,21 @@ static bool prove(const sim_run_options_t *options, const story_t *story)
         sim_outcome_t outcome;
 
         sim_run_job_apart(play, story, &mutated, (uint64_t)variant, &outcome);
-        if (outcome.failed && count++ == 0)
+        if (outcome.failed && count++ == 0) {
             noticed = outcome;
+            first = variant;
+        }
     }
     sim_mutate(NULL);
+    if (count > 0) {
+        sim_outcome_t unmutated;
+
+        sim_run_job_apart(play, story, options, (uint64_t)first, &unmutated);
+        if (unmutated.failed) {
+            printf("FAILED: %s also fails with its fix: %s\n", story->name, unmutated.failure);
+            return false;
+        }
+    }
     if (count > 0)
         printf("%-12s without %s, %d of %d variants: %s\n", story->name, story->mutation, count,
                variant, noticed.failure);

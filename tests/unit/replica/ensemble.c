@@ -6,6 +6,7 @@
 
 #include "audit_text.h"
 #include "base/random.h"
+#include "lib/stored_state.h"
 #include "lib/texts.h"
 
 enum {
@@ -631,8 +632,7 @@ void ensemble_start(int number)
     member->up = true;
     member->drained = false;
     load(member);
-    zk_replica_join(member->replica, member->accepted, member->current, true,
-                    1700000000000 + ensemble.now_ms, ensemble.now_ms, &member->actions);
+    zk_test_join(member->replica, member->accepted, member->current, ensemble.now_ms, &member->actions);
     carry_out_all(number);
 }
 
