@@ -46,7 +46,7 @@ class Machine(Member):
         self.deleted = {}         # the content of the files that cleanup jobs have deleted, by name
         self.is_alone = False
         self.changes = set()      # of the directories that the process has opened
-        self.is_restored = False  # the last change has put other data there
+        self.is_restored = False  # the last change has put data there with other writes than the process has
         self.originals = {}       # by link: the directory that the process has opened, if it was copied and kept
         self.stored, self.stored_at = set(), 0  # the writes that the process has finished storing; the size of its log then
         self.at_launch = None     # the files, unless the operator has changed them since

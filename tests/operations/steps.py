@@ -19,7 +19,7 @@ from harness.server import JAVA, command_of
 from harness.waiting import PATIENCE, let_pass, wait_for
 from operations import advice
 from operations.ledger import Data, Finding, Ledger
-from operations.machine import EMPTIED, LOST, MOVED, Machine, is_data_file
+from operations.machine import EMPTIED, LOST, MOVED, Machine, is_data_file, writes_of
 
 ADVICE_MAX = 8  # in one round
 OPTIONAL_WRITE_SECONDS = 2  # for a write that need not be acknowledged
@@ -351,9 +351,9 @@ class Operator:
             for key, source in sources.items():
                 if source.exists():
                     machine.shell.copy_tree(source, machine.directory(key))
-            has_data = bool(machine.logs() + machine.snapshots())
+            has_data, writes = bool(machine.logs() + machine.snapshots()), writes_of(machine.on_disk())
         machine.displace(LOST if has_data else EMPTIED)
-        machine.is_restored = has_data
+        machine.is_restored = has_data and writes != machine.opened.certain
         self.replace(machine, Data(set(data.certain), set(data.possible), is_rolled_back=True))
 
     def restore(self, machines, source):
