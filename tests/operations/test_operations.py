@@ -53,6 +53,17 @@ def test_the_newest_snapshot_and_the_newest_log_are_enough(build, layout, ids):
     assert not operator.rounds[-1].problems and not operator.rounds[-1].missing
 
 
+@pytest.mark.builds('windows')
+@pytest.mark.parametrize('steps, count', [
+    ('empty 1 both directory; write; kill 1', 6),
+    ('stop 1; empty 1 both directory', 0),
+    ('save 1; write; empty 1 both files; write; restore 1 own; relocate 1 both copy', 2)])
+def test_file_operations_on_windows(build, steps, count):
+    operator = Operator(f'standalone; settle; {steps}; settle', build)
+    operator.play()
+    assert len(operator.rounds[-1].served) == count
+
+
 class Saboteur(Operator):
     """Has steps that the ledger does not record, as if a server had done them."""
 
