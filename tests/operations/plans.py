@@ -59,7 +59,7 @@ class _Drawing:
         loss = self.pick(self.relocation(ids), f'empty {ids} {self.part()} {self.removal()}')
         spared = [sid for sid in self.all if sid not in ids]
         return [*self.maybe(f'restart {ids}'), *self.maybe(*map(self.down, spared[:1])), *self.maybe('write'), loss,
-                *self.maybe('wait'), 'rescue']
+                *self.pick((), ('wait',), ('elect',)), 'rescue']
 
     def restore(self, ids):
         source = self.pick('own', self.pick(*self.all))
@@ -100,7 +100,7 @@ class _Drawing:
         for _ in range(self.pick(0, 1, 2)):
             one = self.pick(*self.all)
             steps.insert(self.random.randint(0, len(steps)),
-                         self.pick('write', 'read', self.down(one), f'start {one}', f'restart {self.some()}'))
+                         self.pick('write', 'read', 'elect', self.down(one), f'start {one}', f'restart {self.some()}'))
         if self.random.random() < 0.25:  # clients never pause
             steps = [each for step in steps if step != 'write' for each in (step, 'write')]
         return [*steps, 'settle']

@@ -140,6 +140,12 @@ class Operator:
     def kill(self, machines):
         self.stop(machines, is_kill=True)
 
+    def elect(self):
+        """Begins a new epoch without a restart."""
+        self.serving()
+        for machine in [machine for machine in self.members() if machine.role() == 'leader' and not self.is_java]:
+            self.run(self.build.server, 'handover', machine.config_path, code=None)
+
     def wait(self):
         """Gives running servers time to notice a change, which they look for once a second."""
         if any(machine.alive() and machine.at_launch is None for machine in self.machines):

@@ -23,6 +23,8 @@ PLANS = {
     'larger disk in a quorum': 'ensemble; settle; stop 2; relocate 1 both copy; write; kill 13; start 12; settle',
     'all directories deleted': 'ensemble; settle; empty 123 both directory; rescue; settle',
     'all directories moved back': 'ensemble; settle; relocate 123 both keep; rescue; settle',
+    'election in emptied directories': 'ensemble; settle; empty 12 both data-files; elect; stop 3; write; kill 12; settle',
+    'election beside a copied dataDir': 'ensemble split; settle; relocate 12 data keep; elect; stop 3; write; kill 12; settle',
     'backup restored on SMB': 'smb standalone; settle; save 1; stop 1; recover 1 1; start 1; restart 1; settle',
     'ensemble on SMB': 'smb ensemble; settle; empty 12 both files; write; restart 123; settle',
 }
