@@ -16,11 +16,11 @@ class Client(w.Conn):
     """A connection to a Server or a port, with a session; it is closed at the end of the test.
 
     TLS is an SSLContext, LOGIN a user and password for SASL, and FIELDS are those of wire.connect_request. A session
-    lasts ten minutes without a ping where the server allows that."""
+    lasts ten minutes without a ping where the server allows that. SECONDS is the timeout of the socket."""
 
-    def __init__(self, server, tls=None, login=None, **fields):
+    def __init__(self, server, tls=None, login=None, seconds=PATIENCE, **fields):
         host, port = ('127.0.0.1', server) if isinstance(server, int) else (server.host, server.port)
-        super().__init__(port, PATIENCE, host)
+        super().__init__(port, seconds, host)
         cleanup.at_end(self.close)
         self.xids = itertools.count(1)
         if options.together:

@@ -22,8 +22,12 @@ from operations.ledger import Data, Finding, Ledger
 from operations.machine import EMPTIED, LOST, MOVED, Machine, is_data_file, writes_of
 
 ADVICE_MAX = 8  # in one round
-OPTIONAL_WRITE_SECONDS = 2  # for a write that need not be acknowledged
 MONTH = 30 * 24 * 3600
+
+
+def request_seconds(group):
+    """A request can wait forever if servers of GROUP have lost their logs. A write that must succeed is repeated."""
+    return 2 if any(machine.may_stop() for machine in group) else PATIENCE
 
 
 class Round(NamedTuple):
@@ -167,7 +171,7 @@ class Operator:
 
     def observe(self, group):
         """Returns the writes that all servers of GROUP serve. Raises OSError if they are not steadily in service."""
-        first, *others = [trees.read_tree(machine) for machine in group]
+        first, *others = [trees.read_tree(machine, seconds=request_seconds(group)) for machine in group]
         for machine, tree in zip(group[1:], others):
             if tree != first:
                 if trees.read_tree(group[0]) != first:
@@ -219,9 +223,7 @@ class Operator:
         voters = group if first.is_alone else self.members()
         names = [f'w{len(self.times)}-{first.sid * first.is_alone}-{i}' for i in range(1 + len(self.times) % 4)]
         self.spread(voters, names)
-        with Client(first) as client:
-            if any(machine.may_stop() for machine in group):
-                client.sock.settimeout(OPTIONAL_WRITE_SECONDS)
+        with Client(first, seconds=request_seconds(group)) as client:
             for name in names:
                 if client.sync().exists('/' + name):
                     client.set('/' + name, b'again')
