@@ -5,6 +5,7 @@ import os
 import resource
 import shlex
 import signal
+import sys
 import tempfile
 import threading
 from pathlib import Path
@@ -14,7 +15,13 @@ import pytest
 # Asserts show their values in every module below tests, not only in test files.
 pytest.register_assert_rewrite(*(path.name for path in Path(__file__).parent.iterdir() if any(path.glob('*.py'))))
 
-from harness import cleanup, network, options, processes, releases, together  # noqa: E402
+from harness import options  # noqa: E402
+
+# Compiling the tests takes most of the time of collecting them, so cache the bytecode, away from the sources.  Environment
+# variables would also affect the programs that tests start.
+sys.pycache_prefix, sys.dont_write_bytecode = options.ROOT + '/build-test/bytecode', False
+
+from harness import cleanup, network, processes, releases, together  # noqa: E402
 from harness.client import Client  # noqa: E402
 from harness.ensemble import Ensemble  # noqa: E402
 from harness.failures import FailureList  # noqa: E402
