@@ -47,6 +47,7 @@ def pytest_addoption(parser):
     add('--ucrtbase', metavar='FILE', help="give wine this ucrtbase.dll, which is Microsoft's C runtime")
     add('--keep', action='store_true', help='do not remove the directories of servers')
     add('--failures', metavar='FILE', help='list the failed tests in FILE, and whether each may be retried')
+    add('--list-marks', metavar='FILE', help='list each test file in FILE, with the marks of its tests')
 
 
 def pytest_configure(config):
@@ -89,6 +90,14 @@ def is_wanted(item):
     return True
 
 
+def list_marks(items, path):
+    """Writes a line for each test file: its path and all marks of its tests, separated by tabs."""
+    marks = {}
+    for item in items:
+        marks.setdefault(item.nodeid.partition('::')[0], set()).update(mark.name for mark in item.iter_markers())
+    Path(path).write_text(''.join('\t'.join((file, *sorted(names))) + '\n' for file, names in marks.items()))
+
+
 @pytest.hookimpl(tryfirst=True)
 def pytest_collection_modifyitems(config, items):
     wanted, others = [], []
@@ -98,6 +107,8 @@ def pytest_collection_modifyitems(config, items):
         if 'java' in item.fixturenames:
             item.add_marker('java')
         (wanted if is_wanted(item) else others).append(item)
+    if config.getoption('list_marks'):
+        list_marks(items, config.getoption('list_marks'))
     config.hook.pytest_deselected(items=others)
     items[:] = sorted(wanted, key=lambda item: item.get_closest_marker('waits') is None)
 
