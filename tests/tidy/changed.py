@@ -1,9 +1,9 @@
 """changed.py -- prints the tests that cover the changed files of a checkout, for `unix/test.sh changed`.
 
-    changed.py CHECKOUT
+    changed.py CHECKOUT [--files]
 
 Each line is `unit`, `sim` or `mutants` for that step, `pytest PATH`, or `other TEXT` for what this selection cannot run.
-A file has changed if it differs from where the branch left its upstream, or main.
+A file has changed if it differs from where the branch left its upstream, or main.  --files prints the changed files instead.
 """
 import subprocess
 import sys
@@ -61,4 +61,5 @@ def select(checkout: Path, names: list[str]) -> list[str]:
 
 
 if __name__ == "__main__":
-    print(*select(Path(sys.argv[1]), changed_files(Path(sys.argv[1]))), sep="\n")
+    files = changed_files(Path(sys.argv[1]))
+    print(*(files if sys.argv[2:] == ["--files"] else select(Path(sys.argv[1]), files)), sep="\n")
