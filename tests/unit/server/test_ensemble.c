@@ -174,8 +174,7 @@ static void a_write_through_one_server_can_be_read_on_all(void)
     zk_client_t *clients[SERVERS + 1];
     int sid;
 
-    for (sid = 1; sid <= SERVERS; sid++)
-        start(sid);
+    start_all();
     for (sid = 1; sid <= SERVERS; sid++)
         clients[sid] = client_of(sid);
     for (sid = 1; sid <= SERVERS; sid++)
@@ -285,15 +284,13 @@ static void writes_survive_a_stop_of_all_servers(void)
     zk_client_t *client;
     int sid;
 
-    for (sid = 1; sid <= SERVERS; sid++)
-        start(sid);
+    start_all();
     client = client_of(1);
     CU_ASSERT_EQUAL(create(client, "/kept", "v"), 0);
     zk_client_destroy(client);
     for (sid = 1; sid <= SERVERS; sid++)
         stop(sid);
-    for (sid = 1; sid <= SERVERS; sid++)
-        start(sid);
+    start_all();
     client = client_of(3);
     CU_ASSERT_TRUE(reads(client, "/kept", "v"));
     zk_client_destroy(client);
@@ -348,10 +345,8 @@ static void await_all(const char *path)
 static void a_server_with_damaged_data_gets_it_again_from_the_leader(void)
 {
     zk_client_t *client;
-    int sid;
 
-    for (sid = 1; sid <= SERVERS; sid++)
-        start(sid);
+    start_all();
     client = client_of(1);
     CU_ASSERT_EQUAL(create(client, "/kept", "v"), 0);
     CU_ASSERT_EQUAL(create(client, "/kept2", "v"), 0);
@@ -369,10 +364,8 @@ static void a_server_with_damaged_data_gets_it_again_from_the_leader(void)
 static void a_server_with_an_empty_epoch_file_joins_and_votes_again(void)
 {
     zk_client_t *client;
-    int sid;
 
-    for (sid = 1; sid <= SERVERS; sid++)
-        start(sid);
+    start_all();
     client = client_of(1);
     CU_ASSERT_EQUAL(create(client, "/kept", "v"), 0);
     zk_client_destroy(client);
@@ -434,10 +427,8 @@ static void delete_data(int sid)
 static void a_server_without_its_data_does_not_elect_one_that_missed_writes(void)
 {
     zk_client_t *client;
-    int sid;
 
-    for (sid = 1; sid <= SERVERS; sid++)
-        start(sid);
+    start_all();
     client = client_of(1);
     CU_ASSERT_EQUAL(create(client, "/before", "v"), 0);
     zk_client_destroy(client);
@@ -465,8 +456,7 @@ static void damaged_files_with_later_writes_prevent_an_election_also_without_db_
     zk_client_t *client;
     int sid;
 
-    for (sid = 1; sid <= SERVERS; sid++)
-        start(sid);
+    start_all();
     client = client_of(2);
     CU_ASSERT_EQUAL(create(client, "/before", "v"), 0);
     zk_client_destroy(client);
@@ -492,8 +482,7 @@ static void servers_without_data_do_not_replace_the_data_of_the_third(void)
     zk_client_t *client;
     int sid;
 
-    for (sid = 1; sid <= SERVERS; sid++)
-        start(sid);
+    start_all();
     client = client_of(1);
     CU_ASSERT_EQUAL(create(client, "/kept", "v"), 0);
     CU_ASSERT_TRUE(reads(client, "/kept", "v"));
@@ -512,8 +501,7 @@ static void servers_without_data_do_not_replace_the_data_of_the_third(void)
         stop(sid);
     delete_data(2);
     delete_data(3);
-    for (sid = 1; sid <= SERVERS; sid++)
-        start(sid);
+    start_all();
     client = client_of(3);
     CU_ASSERT_TRUE(reads(client, "/kept", "v"));
     zk_client_destroy(client);
