@@ -46,7 +46,4 @@ const char *zk_test_dir(void);
  * with ZK_TEST_LOG in the environment, log everything.  Called before each test. */
 void zk_test_setup_log(void);
 
-/* Path of FILE below tests/golden, in zk_test_pool(). */
-#define zk_test_golden(file) apr_pstrcat(zk_test_pool(), ZK_GOLDEN_DIR, "/", file, NULL)
-
 #endif

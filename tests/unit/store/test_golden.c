@@ -7,6 +7,7 @@
 
 #include <apr_file_io.h>
 
+#include "lib/golden.h"
 #include "lib/json.h"
 #include "lib/untar.h"
 #include "store/recover.h"
@@ -33,7 +34,7 @@ static const char *const good_cases[] = {
 static const zk_json_t *expected_of(const char *name)
 {
     const zk_json_t *expected =
-        zk_json_read(apr_pstrcat(zk_test_pool(), ZK_GOLDEN_DIR, "/", name, ".expected.json", NULL),
+        zk_json_read(zk_test_golden(apr_pstrcat(zk_test_pool(), name, ".expected.json", NULL)),
                      zk_test_pool());
 
     CU_ASSERT_PTR_NOT_NULL_FATAL(expected);

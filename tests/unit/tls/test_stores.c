@@ -7,6 +7,7 @@
 #include <openssl/provider.h>
 
 #include "connection.h"
+#include "lib/golden.h"
 #include "lib/zk_test.h"
 
 static zk_tls_content_t content;

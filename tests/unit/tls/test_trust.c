@@ -6,6 +6,7 @@
 #include <openssl/x509v3.h>
 
 #include "connection.h"
+#include "lib/golden.h"
 #include "lib/zk_test.h"
 #include "tls/context.h"
 #include "tls/inspect.h"

@@ -14,6 +14,7 @@
 #include <apr_strings.h>
 #include <zlib.h>
 
+#include "lib/golden.h"
 #include "lib/json.h"
 #include "lib/untar.h"
 #include "tree_fixture.h"
@@ -78,8 +79,8 @@ static void list(const char *directory)
 static bool open_golden(const char *name)
 {
     apr_pool_t *pool = zk_test_pool();
-    const char *archive = apr_pstrcat(pool, ZK_GOLDEN_DIR, "/", name, ".tar.gz", NULL);
-    const char *json = apr_pstrcat(pool, ZK_GOLDEN_DIR, "/", name, ".expected.json", NULL);
+    const char *archive = zk_test_golden(apr_pstrcat(pool, name, ".tar.gz", NULL));
+    const char *json = zk_test_golden(apr_pstrcat(pool, name, ".expected.json", NULL));
 
     memset(&golden, 0, sizeof(golden));
     golden.expected = zk_json_read(json, pool);
