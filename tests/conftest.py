@@ -52,6 +52,8 @@ def pytest_addoption(parser):
 
 def pytest_configure(config):
     config.pluginmanager.register(FixtureScopes())
+    if hasattr(pytest, 'PytestReturnNotNoneWarning'):  # since pytest 7.2
+        config.addinivalue_line('filterwarnings', 'error::pytest.PytestReturnNotNoneWarning')
     if config.getoption('failures'):
         config.pluginmanager.register(FailureList(config.getoption('failures')))
     options.long, options.together, options.keep = map(config.getoption, ('long', 'together', 'keep'))
@@ -118,7 +120,7 @@ def pytest_runtest_setup(item):
     if together.has_java:
         need_java()
     if item.get_closest_marker('root') and not network.is_isolated():
-        pytest.skip('needs root and namespaces: ' + item.nodeid)
+        pytest.skip(network.NO_NAMESPACES)
     for mark in item.iter_markers('needs'):
         processes.need(*mark.args)
 

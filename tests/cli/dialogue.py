@@ -11,11 +11,10 @@ import pytest
 
 from cli.shell import environment
 from harness import processes
-from harness.server import JARS, JAVA, JAVA_FOR_SHORT_RUNS
+from harness.server import JARS, JAVA, JAVA_FOR_SHORT_RUNS, java_release, need_java
 from harness.waiting import wait_for
 
-RELEASE = os.environ.get('ZK_JAVA_RELEASE', '3.8')
-CLASSPATH = os.environ['ZK_JAVA_CLASSPATH'] if 'ZK_JAVA_RELEASE' in os.environ else ':'.join(
+CLASSPATH = os.environ['ZK_JAVA_CLASSPATH'] if 'ZK_JAVA_SHELL' in os.environ else ':'.join(
     '%s/%s.jar' % (JARS, name) for name in (
         'zookeeper', 'zookeeper-jute', 'commons-cli', 'slf4j-api', 'slf4j-simple', 'netty-all', 'jline2'))
 MARK = b'printwatches is on\n'
@@ -44,8 +43,9 @@ other_pairs = pytest.mark.parametrize('client_kind, kind', [
 
 def client_command(build, kind):
     """Java's zkCli, or ours in the dialect of its release."""
+    need_java()
     if kind != JAVA:
-        return [build.cli, '-compat', RELEASE]
+        return [build.cli, '-compat', '%d.%d.%d' % java_release(CLASSPATH)]
     processes.need(JARS + '/commons-cli.jar')
     return ['java', *JAVA_FOR_SHORT_RUNS, '-Dfile.encoding=UTF-8', '-Dsun.jnu.encoding=UTF-8',
             '-Dorg.slf4j.simpleLogger.defaultLogLevel=off', '-cp', CLASSPATH, 'org.apache.zookeeper.ZooKeeperMain']
@@ -57,7 +57,7 @@ def comparable(line, text):
     text = EVENT.sub('', text)
     for pattern, replacement in MASKS:
         text = re.sub(pattern, replacement, text, flags=re.M)
-    for newer, older in NEWER if RELEASE == '3.8' else ():
+    for newer, older in NEWER if java_release(CLASSPATH) < (3, 9, 3) else ():
         text = text.replace(newer, older)
     rows = [row for row in text.split('\n') if row]
     if line.startswith('getEphemerals'):

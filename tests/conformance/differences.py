@@ -1,6 +1,6 @@
 """differences.py -- says how a server behaves where servers are known to differ; DIFFERENCES.md explains each.
 
-Ours behaves as the reference, 3.9.6. Debian's server is 3.8.0, and a few faults of
+Ours behaves as the reference, 3.9.6. A distribution's server is older, and a few faults of
 the Java server are not copied. A Profile describes the behaviour of one server at each point.
 The two profiles alone determine what a comparison avoids or maps, so a comparison of two
 servers with equal profiles hides nothing.
@@ -25,7 +25,6 @@ Profile = collections.namedtuple('Profile', (
 
 JAVA_38 = Profile('java 3.8', False, False, False, False, False, False, False, False, False, False, True)
 JAVA_39 = Profile('java 3.9', True, True, True, True, True, True, True, True, True, False, True)
-JAVA_396 = JAVA_39._replace(name='java 3.9.6', replay_checks_read=True)
 OURS = Profile('ours', True, True, True, True, True, True, True, True, True, True, False)
 
 
@@ -37,7 +36,10 @@ def profile_of(server):
     version = first.partition(':')[2].strip()
     numbers = version.split('-')[0].split(',')[0].split('.')
     release = tuple(map(int, numbers))
-    return JAVA_38 if release < (3, 9) else JAVA_39 if release < (3, 9, 6) else JAVA_396
+    if release < (3, 9):
+        return JAVA_38
+    return JAVA_39._replace(exists_checks_read=release >= (3, 9, 2), top_level_check=release >= (3, 9, 3),
+                            ipv6_acl=release >= (3, 9, 4), replay_checks_read=release >= (3, 9, 6))
 
 
 def common(a, b):

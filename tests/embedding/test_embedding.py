@@ -10,7 +10,7 @@ from harness.processes import environment, run
 from harness.server import Server
 
 PROJECT = options.TESTS + '/embedding/project'
-STRICT = ['cc', '-Wall', '-Wextra', '-Werror']
+STRICT = ['cc', '-Wall', '-Wextra', *options.WERROR]
 BUILD_SECONDS = 900
 INSTALLED = ('bin/zkserver', 'bin/zkServer.sh', 'etc/zookeeper/zoo_sample.cfg', 'include/zookeeper/zookeeper.h',
              'include/paddock/recipes.h',

@@ -5,7 +5,7 @@ import functools
 import tempfile
 from pathlib import Path
 
-from harness import cleanup, processes
+from harness import cleanup, options, processes
 
 
 @functools.lru_cache(maxsize=None)
@@ -14,7 +14,7 @@ def library(name='disk'):
     processes.need('cc')
     path = cleanup.program.enter_context(tempfile.TemporaryDirectory(prefix='paddock-')) + '/%s.so' % name
     Path(path).parent.chmod(0o755)  # for servers of other accounts
-    processes.run('cc', '-fPIC', '-shared', '-Wall', '-Wextra', '-Werror', '-D_GNU_SOURCE', '-o', path,
+    processes.run('cc', '-fPIC', '-shared', '-Wall', '-Wextra', *options.WERROR, '-D_GNU_SOURCE', '-o', path,
                   Path(__file__).with_name(name + '.c'), '-ldl')
     return path
 

@@ -8,6 +8,7 @@ import contextlib
 import ctypes
 import os
 import random
+import shutil
 import socket
 from unittest import SkipTest
 
@@ -16,6 +17,7 @@ from harness.processes import need, run
 
 CLONE_NEWNET = 0x40000000
 HUB = 254
+NO_NAMESPACES = 'cannot create namespaces: run the tests as root, with iproute2 installed'
 _libc = ctypes.CDLL(None, use_errno=True)
 _given_ports = set()
 _machine = None  # descriptor of the namespace that isolate() has left
@@ -57,10 +59,10 @@ def _move_to(namespace):
 
 
 def isolate():
-    """Moves this thread, and all that it starts, into a new namespace if this user may."""
+    """Moves this thread, and all that it starts, into a new namespace if this user may, and has `ip`."""
     global _machine
     before = _present_namespace()
-    if _libc.unshare(CLONE_NEWNET) != 0:
+    if not shutil.which('ip') or _libc.unshare(CLONE_NEWNET) != 0:
         os.close(before)
         return
     _machine = before
@@ -118,7 +120,7 @@ class Hosts:
     def __init__(self, count, networks=1):
         need('ip', 'nft')
         if not is_isolated():
-            raise SkipTest('this user cannot create network namespaces')
+            raise SkipTest(NO_NAMESPACES)
         self.numbers = range(1, count + 1)
         self._add(HUB)
         self.enter(HUB)

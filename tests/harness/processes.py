@@ -7,7 +7,7 @@ import shutil
 import subprocess
 from unittest import SkipTest
 
-from harness import cleanup, crashes
+from harness import cleanup, crashes, options
 from harness.waiting import PATIENCE, wait_for
 
 
@@ -19,7 +19,7 @@ def need(*names):
         else:
             found = os.path.exists(name) if name.startswith('/') else shutil.which(name)
         if not found:
-            raise SkipTest('%s is not installed' % name)
+            raise SkipTest('%s is not installed; on Debian, run unix/setup-debian.sh %s' % (name, options.size('test', 'long')))
 
 
 def environment(**changes):

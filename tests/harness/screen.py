@@ -5,10 +5,12 @@ sequences that move the cursor and erase. The screen never scrolls, so rows keep
 """
 
 import codecs
+import fcntl
 import os
 import re
 import select
 import signal
+import struct
 import termios
 import unicodedata
 
@@ -133,7 +135,7 @@ class Terminal:
         master, slave = os.openpty()
         self._master = cleanup.enter(open(master, 'r+b', buffering=0))
         with open(slave, 'wb'):
-            termios.tcsetwinsize(slave, (ROWS, COLUMNS))
+            fcntl.ioctl(slave, termios.TIOCSWINSZ, struct.pack('4H', ROWS, COLUMNS, 0, 0))
             if is_wine:
                 mode = termios.tcgetattr(slave)
                 mode[3] &= ~termios.ECHO

@@ -10,12 +10,14 @@ servers, as it is in unit tests.
 
 import base64
 import contextlib
+import functools
 import hashlib
 import os
 import re
 import signal
 import socket
 import subprocess
+from unittest import SkipTest
 
 from harness import cleanup, crashes, options, processes, together, wine
 from harness.network import free_port
@@ -57,8 +59,19 @@ def mntr_at(port, host='127.0.0.1'):
     return {name[3:]: value for name, _, value in (line.partition('\t') for line in lines)}
 
 
+@functools.cache
+def java_release(classpath):
+    """The release of the ZooKeeper on CLASSPATH, such as (3, 9, 3)."""
+    output = processes.run('java', *JAVA_FOR_SHORT_RUNS, '-cp', classpath, 'org.apache.zookeeper.Version', '--short').stdout
+    return tuple(map(int, re.search(r'^(\d+)\.(\d+)\.(\d+)', output, re.M).groups()))
+
+
 def need_java():
-    processes.need('java', *(() if 'ZK_JAVA_CLASSPATH' in os.environ else (JARS + '/zookeeper.jar',)))
+    processes.need('java')
+    if 'ZK_JAVA_CLASSPATH' not in os.environ:
+        processes.need(JARS + '/zookeeper.jar')
+        if java_release(JAVA_CLASSPATH) < (3, 8):
+            raise SkipTest('the installed ZooKeeper is too old: set ZK_JAVA_CLASSPATH to the jars of 3.8 or later')
 
 
 def command_of(program):

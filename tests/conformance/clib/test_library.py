@@ -68,9 +68,10 @@ def declarations(*flags):
     return found
 
 
-@pytest.mark.needs('cc', programs.UPSTREAM_HEADER)
+@pytest.mark.needs('cc')
 @pytest.mark.parametrize('flag', ['-DTHREADED', '-UTHREADED'], ids=['threaded', 'event-loop'])
 def test_our_declarations_compile_after_upstreams_header(flag):
+    programs.upstream_library()  # skips without a recent one
     theirs, ours = declarations(flag), declarations(flag, '-I' + programs.INCLUDE)
     assert [name for name in theirs if name not in ours and not re.match('(de)?allocate_', name)] == []
     source = '#include <zookeeper/zookeeper.h>\n' + ''.join(ours[name] for name in ours if name in theirs)
