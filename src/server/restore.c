@@ -112,9 +112,14 @@ void zk_restore_pass(zk_server_t *server)
     const zk_zab_t *zab = zk_replica_zab(server->replica);
     int64_t last;
 
-    if (restore == NULL || (restore->phase != PHASE_FREEZE && restore->phase != PHASE_ARCHIVE) ||
-        zk_zab_outstanding(zab) > 0 || zk_disk_thread_queued(server->disk) > 0 ||
-        zk_backup_is_busy(server->backup))
+    if (restore == NULL || (restore->phase != PHASE_FREEZE && restore->phase != PHASE_ARCHIVE))
+        return;
+    if (zk_disk_thread_awaits_files(server->disk)) { /* a frozen server does not replace them */
+        restore->phase = PHASE_OVER;
+        zk_restore_order(restore, ORDER_END, 0, NULL, 0);
+        return;
+    }
+    if (zk_zab_outstanding(zab) > 0 || zk_disk_thread_queued(server->disk) > 0 || zk_backup_is_busy(server->backup))
         return;
     last = zk_zab_last_logged(zab);
     if (restore->phase == PHASE_FREEZE) {

@@ -16,7 +16,7 @@ typedef enum order_type {
     ORDER_CHECK, /* the upload is complete */
     ORDER_LOST,  /* the client has gone */
     ORDER_SAVE,  /* as a snapshot of `zxid` */
-    ORDER_END
+    ORDER_END    /* in place of ORDER_SAVE: fail, because a write is waiting for lost files */
 } order_type_t;
 
 typedef struct restore_order {

@@ -238,6 +238,12 @@ static apr_status_t save(zk_restore_t *restore)
     }
     if (order == NULL)
         return zk_note(&restore->note, ZK_E_CLOSED, "the server ends");
+    if (order->type == ORDER_END) {
+        zk_free(order);
+        return zk_note(&restore->note, ZK_E_CLOSED,
+                       "data files are missing, and a write is waiting for them; try again when `zkserver health` no "
+                       "longer reports the loss");
+    }
     ZK_ASSERT(order->type == ORDER_SAVE);
     restore->zxid = order->zxid;
     zk_free(order);

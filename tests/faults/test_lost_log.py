@@ -2,12 +2,13 @@
 
 import os
 import shutil
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
 
 from archive import mounts
-from harness import cleanup, disk, wire as w
+from harness import cleanup, disk, web, wire as w
 from harness.client import Client
 from harness.data_files import logs, snapshots, wait_until_logged
 from harness.ensemble import Ensemble
@@ -205,6 +206,41 @@ def test_a_server_that_fails_to_save_its_tree_can_be_backed_up(ours, build):
     assert names_in_backup(build, server) == {'old'}
     obstacle.rmdir()
     assert_resumes(server)
+
+
+# ---- restores over HTTP
+
+def restore(server):
+    return web.ask(server, '/commands/restore', 'POST', snapshots(server)[0].read_bytes(), {'Authorization': 'ip'})
+
+
+def test_a_restore_does_not_prevent_the_repair_that_a_write_waits_for(ours):
+    server = web.with_admin(Server(ours, {'admin.restore.enabled': 'true'}))
+    client = start(server)
+    obstacle = Path(server.data_dir, 'version-2', 'tmp-snapshot.%x' % server.zxid())
+    obstacle.mkdir()
+    logs(server)[-1].unlink()
+    send_creates(client)
+    wait_until_lost(server)
+    response = restore(server)
+    assert response.status == 500 and b'data files are missing' in response.body
+    obstacle.rmdir()
+    assert_resumes(server)
+
+
+def test_a_stop_that_interrupts_a_restore_replaces_lost_files(ours):
+    server = web.with_admin(Server(ours, {'admin.restore.enabled': 'true'}))
+    its_disk = disk.Disk(server)
+    client = start(server)
+    with ThreadPoolExecutor() as pool, its_disk.hangs():
+        client.send(w.request(100, w.CLOSE_SESSION, b''))
+        pool.submit(restore, server)
+        server.wait_for_log('Before restore')
+        logs(server)[-1].unlink()
+        server.proc.terminate()
+        server.wait_for_log('Shutting down')
+    server.wait_for_exit()
+    assert names(server.start()) == {'old'}
 
 
 # ---- ensembles
