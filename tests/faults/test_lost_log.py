@@ -304,6 +304,16 @@ def test_meaningless_inode_numbers_and_link_counts_stop_no_write(ours, oddity):
     assert_keeps_writes(server.restart())
 
 
+def test_a_cleanup_by_age_stops_no_write_with_meaningless_inode_numbers(ours):
+    server = Server(ours, env={'LD_PRELOAD': disk.library('odd_stat'), 'ZK_ODD_STAT': 'inodes'})
+    client = start(server)
+    for file in [Path(server.data_dir, 'version-2', 'paddock.lock')] + snapshots(server):
+        file.unlink()
+    client.create('/new')
+    server.kill()
+    assert names(server.start()) == {'old', 'new'}
+
+
 @pytest.mark.root
 def test_data_in_the_lower_layer_of_overlayfs_stops_no_write(ours):
     server = Server(ours, {'snapCount': '10'})
