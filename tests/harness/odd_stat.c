@@ -1,6 +1,7 @@
 /* odd_stat.c -- a preloaded library that imitates file systems whose inode numbers or link counts mean nothing.
  *
- * ZK_ODD_STAT lists what is wrong: with "inodes" each query gets a new number, and with "links" the count is 0. */
+ * ZK_ODD_STAT lists what is wrong: with "inodes" each query gets a new number, and with "links" the count is 0.
+ * With "cached" all numbers change at every seventh query, as when cached attributes expire. */
 #ifndef _GNU_SOURCE
 #define _GNU_SOURCE
 #endif
@@ -20,6 +21,8 @@ static int query(int dir, const char *path, struct stat *info, int flags)
         return result;
     if (strstr(oddities, "inodes") != NULL)
         info->st_ino = 1000 + atomic_fetch_add(&count, 1);
+    if (strstr(oddities, "cached") != NULL)
+        info->st_ino += 1 + atomic_fetch_add(&count, 1) / 7;
     if (strstr(oddities, "links") != NULL)
         info->st_nlink = 0;
     return 0;
