@@ -180,6 +180,46 @@ def test_a_write_also_waits_for_the_files_before_its_log(ours, files):
     assert names(server.start()) == {'old', 'large', 'new'}
 
 
+def start_with_earlier_files(server):
+    start(server)
+    server.stop()
+    offset = server.log_size()
+    server.start().wait_for_log('Snapshot taken', offset)
+    return Client(server)
+
+
+def run_script(server, script):
+    with server.paused():  # the sleep is for a later tick of the file clock
+        run('sh', '-ec', 'sleep 0.03; ' + script, cwd=Path(server.data_dir, 'version-2'))
+
+
+@pytest.mark.parametrize('script', ['chmod go-r *; rm log.*', 'chown -R $(id -u) .; rm paddock.lock {log}'],
+                         ids=['chmod', 'chown'])
+def test_changed_attributes_do_not_prevent_a_repair(ours, script):
+    server = Server(ours)
+    client = start_with_earlier_files(server)
+    if run('stat', '-c', '%W', logs(server)[-1]).stdout.strip() == '0':
+        pytest.skip('this file system has no birth times')
+    run_script(server, script.format(log=logs(server)[-1].name))
+    client.create('/new')
+    server.kill()
+    assert names(server.start()) == {'old', 'new'}
+
+
+@pytest.mark.parametrize('script', ['rm log.* snapshot.*; cp -a ../saved/snapshot.* .', 'rm log.*; cp -a ../saved/* .',
+                                    'rm log.*; cp ../saved/snapshot.* .', 'rm log.*; mv ../saved/snapshot.* .'],
+                         ids=['recreated', 'with-logs', 'overwritten', 'moved'])
+def test_a_backup_with_the_current_snapshot_is_not_undone(ours, script):
+    server = Server(ours)
+    client = start_with_earlier_files(server)
+    run_script(server, 'mkdir ../saved; cp -a log.* snapshot.* ../saved')
+    client.create('/unwanted')
+    run_script(server, script)
+    with pytest.raises(ConnectionError):
+        client.create('/new')
+    assert names(server.restart()) == {'old'}
+
+
 @pytest.mark.parametrize('command', ['health', 'stop', 'restart'])
 def test_commands_report_that_a_write_has_undone_a_reset(ours, command):
     server = Server(ours)
