@@ -337,7 +337,7 @@ def test_each_member_can_be_backed_up_if_all_have_lost_their_logs(ours, build):
 
 # ---- no proof
 
-@pytest.mark.parametrize('oddity', ['inodes', 'links', 'inodes links', 'cached'])
+@pytest.mark.parametrize('oddity', ['inodes', 'links', 'inodes links', 'cached', 'written'])
 def test_meaningless_inode_numbers_and_link_counts_stop_no_write(ours, oddity):
     server = Server(ours, {'snapCount': '10'}, env={'LD_PRELOAD': disk.library('odd_stat'), 'ZK_ODD_STAT': oddity})
     start(server)

@@ -1,7 +1,8 @@
 /* odd_stat.c -- a preloaded library that imitates file systems whose inode numbers or link counts mean nothing.
  *
  * ZK_ODD_STAT lists what is wrong: with "inodes" each query gets a new number, and with "links" the count is 0.
- * With "cached" all numbers change at every seventh query, as when cached attributes expire. */
+ * With "cached" all numbers change at every seventh query, as when cached attributes expire.
+ * With "written" a number changes only after its file has grown, or after a touch. */
 #ifndef _GNU_SOURCE
 #define _GNU_SOURCE
 #endif
@@ -10,6 +11,10 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+static atomic_uint touches;
 
 static int query(int dir, const char *path, struct stat *info, int flags)
 {
@@ -23,6 +28,8 @@ static int query(int dir, const char *path, struct stat *info, int flags)
         info->st_ino = 1000 + atomic_fetch_add(&count, 1);
     if (strstr(oddities, "cached") != NULL)
         info->st_ino += 1 + atomic_fetch_add(&count, 1) / 7;
+    if (strstr(oddities, "written") != NULL)
+        info->st_ino += (ino_t)info->st_size + atomic_load(&touches);
     if (strstr(oddities, "links") != NULL)
         info->st_nlink = 0;
     return 0;
@@ -36,4 +43,10 @@ int stat(const char *path, struct stat *info)
 int fstat(int fd, struct stat *info)
 {
     return query(fd, "", info, AT_EMPTY_PATH);
+}
+
+int utimensat(int dir, const char *path, const struct timespec times[2], int flags)
+{
+    atomic_fetch_add(&touches, 1);
+    return (int)syscall(SYS_utimensat, dir, path, times, flags);
 }
