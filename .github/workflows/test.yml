@@ -17,6 +17,39 @@ jobs:
     with:
       arguments: ${{ matrix.arguments }}
 
+  # The README's two commands.  Without apt, unix/test.sh does not install its own dependencies.
+  readme:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        image: ["ubuntu:22.04", "ubuntu:24.04", "fedora:latest", "rockylinux:9"]
+    container:
+      image: ${{ matrix.image }}
+      options: --init  # tests leave orphans to be reaped
+    steps:
+      - if: startsWith(matrix.image, 'ubuntu')
+        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git sudo
+      - if: ${{ !startsWith(matrix.image, 'ubuntu') }}
+        run: dnf install -y gawk git-core sudo util-linux
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0  # tests read earlier releases
+          path: My Projects/paddock
+      - name: Create a user with sudo
+        run: |
+          useradd --create-home newcomer
+          echo 'newcomer ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/newcomer
+          cp -a 'My Projects' /home/newcomer
+          chown -R newcomer: /home/newcomer
+      - run: runuser --login newcomer -c 'cd "My Projects/paddock" && unix/quickstart.sh && build/bin/zkcli -q create /hello world'
+      - if: startsWith(matrix.image, 'fedora')
+        run: dnf install -y CUnit-devel iproute openssl procps-ng python3-kazoo python3-pytest-timeout python3-pytest-xdist
+      - if: startsWith(matrix.image, 'rockylinux')  # its Python is too old for the process tests
+        run: dnf install -y --enablerepo=crb CUnit-devel
+      - run: runuser --login newcomer -c 'cd "My Projects/paddock" && unix/test.sh'
+
   # The self-test installs, starts and removes services.
   windows:
     runs-on: windows-2022
