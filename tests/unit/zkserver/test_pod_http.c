@@ -10,12 +10,13 @@
 static zk_listener_t listener;
 static const char *response;
 
-/* Reads until the client closes, because unread data would turn the close into a reset. */
+/* Responds after the request has arrived, as a real server does.  Then reads until the client closes, because unread
+ * data would turn the close into a reset. */
 static void *APR_THREAD_FUNC respond(apr_thread_t *thread, void *unused)
 {
-    apr_size_t size = strlen(response);
     apr_socket_t *accepted;
     char request[256];
+    apr_size_t size = sizeof(request);
 
     (void)unused;
     for (int waited_ms = 0; apr_socket_accept(&accepted, listener.socket, apr_thread_pool_get(thread)) != APR_SUCCESS;
@@ -25,6 +26,8 @@ static void *APR_THREAD_FUNC respond(apr_thread_t *thread, void *unused)
         apr_sleep(1000);
     }
     apr_socket_timeout_set(accepted, apr_time_from_msec(ZK_TEST_WAIT_MS));
+    apr_socket_recv(accepted, request, &size);
+    size = strlen(response);
     apr_socket_send(accepted, response, &size);
     apr_socket_shutdown(accepted, APR_SHUTDOWN_WRITE);
     do
