@@ -199,6 +199,28 @@ void zk_replica_load_past(zk_replica_t *replica, int64_t zxid, zk_str_t payload)
     zk_zab_load_past(replica->zab, zxid, payload);
 }
 
+static const zk_znode_t *next_znode(const zk_znode_t *znode)
+{
+    const zk_znode_t *next = zk_znode_first_child(znode);
+
+    for (; next == NULL && zk_znode_parent(znode) != NULL; znode = zk_znode_parent(znode))
+        next = zk_znode_next_sibling(znode);
+    return next;
+}
+
+static bool is_empty(const zk_tree_t *tree)
+{
+    const zk_znode_t *config = zk_tree_find(tree, zk_str("/zookeeper/config"));
+    zk_stat_persisted_t stat;
+
+    for (const zk_znode_t *znode = zk_tree_find(tree, zk_str("/")); znode != NULL; znode = next_znode(znode)) {
+        zk_znode_stat_persisted(znode, &stat);
+        if (stat.czxid > 0 || (znode != config && zk_str_size(zk_znode_data(znode)) > 0))
+            return false;
+    }
+    return true;
+}
+
 static bool describe_ancestry(void *baton, int64_t from, zk_ancestry_t *ancestry)
 {
     enum { CHILDREN_MAX = 10000 }; /* more would delay requests */
@@ -210,6 +232,7 @@ static bool describe_ancestry(void *baton, int64_t from, zk_ancestry_t *ancestry
     zk_znode_stat_persisted(root, &stat);
     *ancestry = (zk_ancestry_t){.created = (uint32_t)stat.cversion, .deleted = (uint32_t)stat.cversion};
     ancestry->znodes = (uint32_t)zk_tree_count(zk_replica_tree(baton));
+    ancestry->is_empty = is_empty(zk_replica_tree(baton));
     for (const zk_znode_t *child = zk_znode_first_child(root); child != NULL; child = zk_znode_next_sibling(child)) {
         zk_znode_stat_persisted(child, &stat);
         if (stat.czxid <= 0) /* built in */
@@ -219,15 +242,6 @@ static bool describe_ancestry(void *baton, int64_t from, zk_ancestry_t *ancestry
             ancestry->oldest = (zk_mark_t){stat.czxid, (uint32_t)stat.ctime};
     }
     return ancestry->deleted <= ancestry->created;
-}
-
-static const zk_znode_t *next_znode(const zk_znode_t *znode)
-{
-    const zk_znode_t *next = zk_znode_first_child(znode);
-
-    for (; next == NULL && zk_znode_parent(znode) != NULL; znode = zk_znode_parent(znode))
-        next = zk_znode_next_sibling(znode);
-    return next;
 }
 
 static zk_mark_t find_change(void *baton, int64_t zxid, int64_t znodes_max)

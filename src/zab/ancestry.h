@@ -16,6 +16,7 @@ typedef struct zk_ancestry {
     zk_mark_t oldest; /* czxid and the low bits of ctime; zxid 0: there is none */
     uint32_t created, deleted;
     uint32_t znodes; /* of the whole tree */
+    bool is_empty;   /* the tree has only the built-in znodes, and no client's data in them */
 } zk_ancestry_t;
 
 /* In these functions, a change is a zxid with the low bits of its time. */

@@ -62,6 +62,16 @@ def test_a_server_with_data_does_not_follow_an_ensemble_that_began_without_it(en
     assert stat_of(Server(ensemble[1].kind, {'dataDir': ensemble[1].data_dir}).start(), '/kept')
 
 
+@pytest.mark.parametrize('work', [lambda client: client.set('/', b'kept'),
+                                  lambda client: client.create('/zookeeper/kept')], ids=['root', 'nested'])
+def test_data_without_a_top_level_znode_is_protected_too(ensemble, work):
+    run_alone(ensemble[1], work)
+    launch(ensemble, 2, 3).settle()
+    ensemble[1].launch()
+    wait_for(lambda: 'To keep this data' in ensemble[1].log() or ensemble[1].role(), 'the decision')
+    assert ensemble[1].role() is None
+
+
 @pytest.mark.parametrize('is_marker_empty', [False, True])
 def test_a_member_keeps_the_writes_of_a_standalone_run(ensemble, is_marker_empty):
     create(ensemble.start()[1], '/before')

@@ -17,6 +17,19 @@ static void replace_disk(sim_server_t *server)
     server->disk.lost_zxid = 0;
 }
 
+/* Stop the clients while SERVER has one of their znodes.  Without one it has nothing to lose, and refuses no leader. */
+static void rest_with_znodes(sim_t *sim, const sim_server_t *server)
+{
+    enum { BUILT_IN_ZNODES = 5 }; /* the root counts twice */
+
+    do {
+        story_hush(sim, false);
+        story_commits(sim, 1);
+        story_hush(sim, true);
+        story_pass(sim, 200);
+    } while (!sim->failed && zk_tree_count(zk_replica_tree(server->replica)) <= BUILT_IN_ZNODES);
+}
+
 /* The three serve in EPOCHS epochs.  Then all stop, two lose their disks and start again without
  * the third, which is returned. */
 static sim_server_t *begin_again(sim_t *sim, int variant, int epochs)
@@ -28,7 +41,9 @@ static sim_server_t *begin_again(sim_t *sim, int variant, int epochs)
         story_all_on(sim);
         story_leader(sim, 3);
         story_commits(sim, 10 + variant);
+        rest_with_znodes(sim, old);
         story_all_off(sim);
+        story_hush(sim, false);
     }
     for (i = 0; i < 3; i++)
         if (&sim->servers[i] != old)
