@@ -30,6 +30,7 @@ struct zk_election {
     bool leads_by[ZK_VOTERS_MAX];        /* the voters that elected this server as leader */
     bool is_absent[ZK_VOTERS_MAX];       /* its process has ended, and it has sent nothing
                                           * since */
+    bool has_responded[ZK_VOTERS_MAX];   /* to a sole voter; by place in the list of all members */
     bool is_answered[ZK_VOTERS_MAX];     /* our proposal was sent to it once more */
     zk_lacking_t lacking[ZK_VOTERS_MAX]; /* voters that reported in this election that they
                                           * have no state */
@@ -77,6 +78,9 @@ bool zk_election_is_held_back(zk_election_t *election, const bool *agrees, int64
 
 /* Is this server the only voter of a list with other members?  Its quorum then shows nothing about another leader. */
 bool zk_election_asks_members(const zk_election_t *election);
+
+/* Server SID has sent a vote or refused a connection.  A sole voter stops waiting when all members have. */
+void zk_election_note_response(zk_election_t *election, int64_t sid, int64_t mono_ms);
 
 /* Should CANDIDATE be left out, because a voter with another list cannot vote for it, and the voters of both lists can
  * elect one of themselves? */

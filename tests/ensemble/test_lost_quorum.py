@@ -288,3 +288,12 @@ def test_the_survivor_does_not_begin_to_lead_beside_an_old_leader(build, reconfi
     three.kill()
     one.stop()
     assert Client(one.start(keep_config=True)).exists('/kept')
+
+
+def test_servers_that_a_static_list_is_growing_by_receive_the_data(build):
+    one, two, three = ensemble = Ensemble([build.server] * 3, cfg={'standaloneEnabled': 'false'})
+    one.members = [1]
+    Client(one.start()).create('/kept', b'x')
+    two.start()
+    three.start()
+    assert [Client(member).get('/kept') for member in ensemble] == [b'x'] * 3
