@@ -367,9 +367,11 @@ static const zk_peer_t *choose(const zk_zab_t *zab)
     for (int32_t i = 0; named == ZK_HANDOVER_ANY && i < zab->preference.count; i++) {
         const zk_peer_t *peer = find_follower(zab, zab->preference.sids[i]);
 
-        if (peer != NULL && choose_among(zab, peer->sid) != NULL && !ZK_MUTATION(handover_ignores_preference))
+        if (peer == NULL || !zk_preference_is_fit(zab, peer))
+            continue;
+        if (choose_among(zab, peer->sid) != NULL && !ZK_MUTATION(handover_ignores_preference))
             return peer;
-        awaits_preferred |= peer != NULL && knows_handover(peer) && zab->now_ms < began_ms + PREFERRED_MS;
+        awaits_preferred |= knows_handover(peer) && zab->now_ms < began_ms + PREFERRED_MS;
     }
     return awaits_preferred ? NULL : choose_among(zab, named);
 }

@@ -191,6 +191,11 @@ static const char *candidate_obstacle(const zk_zab_t *zab, int64_t sid, const zk
     return lags(zab, peer) ? "lags behind the leader" : NULL;
 }
 
+bool zk_preference_is_fit(const zk_zab_t *zab, const zk_peer_t *peer)
+{
+    return candidate_obstacle(zab, peer->sid, peer) == NULL && peer->preference.failure == NULL;
+}
+
 static const char *reported_obstacle(uint32_t flags)
 {
     if ((flags & LEFT_ON_COMMAND) != 0)

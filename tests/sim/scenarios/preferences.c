@@ -260,6 +260,21 @@ static void planned_handover(sim_t *sim, int variant)
         sim_fail(sim, "the preferred voter does not take over");
 }
 
+static void planned_beside_unfit(sim_t *sim, int variant)
+{
+    preference_run_t run = begin(sim, "1", "1", "1");
+
+    zk_shedding_drain(sim->servers[0].replica, variant == 0);
+    run.blocked_sid = variant == 0 ? -1 : 2;
+    expect_no_change(&run, 80, variant == 0 ? "server 1 is drained" : "server 1 did not accept a test connection");
+    story_slow_disk(sim, &sim->servers[0], 5);
+    story_commits(sim, 2);
+    sim_hand_over(sim, &sim->servers[2], -1);
+    story_pass(sim, 1000);
+    if (!sim_server_leads(sim, &sim->servers[1]))
+        sim_fail(sim, "the only fit voter does not take over");
+}
+
 static void little_memory(sim_config_t *config)
 {
     defaults(config);
@@ -337,6 +352,7 @@ const story_t sim_stories_preferences[] = {
      left_for_disk, 1},
     {"pref planned", "a planned handover chooses a preferred voter", "handover_ignores_preference", defaults,
      planned_handover, 6},
+    {"pref passed", "... but does not wait for an unfit one", NULL, defaults, planned_beside_unfit, 2},
     {"pref slow", "a preference waits while all disks are slow", "preference_ignores_latency", defaults, slow_disks, 1},
     {"pref blocked", "... and while a member could not connect", "preference_ignores_probes", defaults, unreachable, 2},
     {"pref idle", "one slow write does not block a preference", "slow_write_never_expires", defaults, idle, 2},
