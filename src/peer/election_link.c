@@ -291,6 +291,7 @@ void zk_peers_set_settled(zk_peers_t *peers, bool is_settled)
     if (is_settled)
         peers->leader_failure.text[0] = '\0';
     peers->is_settled = is_settled;
+    zk_peers_limit_port_test(peers);
 }
 
 /* ---- another list ---- */

@@ -324,6 +324,8 @@ void zk_peer_probe_respond(zk_peer_link_t *link);
 /* Returns whether a probe is in progress. */
 bool zk_peers_probe_tick(zk_peers_t *peers);
 void zk_peers_probe_destroy(zk_peers_t *peers);
+/* Close the quorum ports that are open for probes, if their time is over or this server may soon lead. */
+void zk_peers_limit_port_test(zk_peers_t *peers);
 
 /* ---- packet_scan.c ---- */
 

@@ -193,6 +193,7 @@ void zk_peers_use_servers(zk_peers_t *peers, const zk_server_list_t *servers,
 
     peers->options.servers = zk_server_list_hold(servers);
     peers->options.next_servers = next != NULL ? zk_server_list_hold(next) : NULL;
+    zk_peers_limit_port_test(peers);
     zk_hostnames_refresh(peers);
     zk_peers_ask_names(peers, servers);
     zk_peers_ask_names(peers, next);

@@ -203,10 +203,16 @@ static void remove_probe(zk_peer_probe_t **at)
     zk_free(probe);
 }
 
-/* In an election, learners must find the port closed until this server leads, so that they try again. */
-static void end_port_test(zk_peers_t *peers)
+/* An election or a proposed server list can make this server the leader.  Learners that know so first must find the
+ * port closed, because they retry only a refused connection. */
+static bool may_test_port(const zk_peers_t *peers)
 {
-    if (peers->port_test_end_ms == 0 || (peers->is_settled && peers->now_ms < peers->port_test_end_ms))
+    return peers->is_settled && peers->options.next_servers == NULL;
+}
+
+void zk_peers_limit_port_test(zk_peers_t *peers)
+{
+    if (peers->port_test_end_ms == 0 || (may_test_port(peers) && peers->now_ms < peers->port_test_end_ms))
         return;
     peers->port_test_end_ms = 0;
     for (zk_peer_port_t *port = peers->quorum_ports; port != NULL; port = port->next)
@@ -218,7 +224,7 @@ bool zk_peers_probe_tick(zk_peers_t *peers)
 {
     bool is_busy = false;
 
-    end_port_test(peers);
+    zk_peers_limit_port_test(peers);
     peers->has_probe_results = false;
     for (zk_peer_probe_t **at = &peers->probes; *at != NULL;) {
         zk_peer_probe_t *probe = *at;
@@ -266,7 +272,7 @@ static uint8_t begin_port_test(zk_peers_t *peers)
 
     if (peers->listening == &peers->quorum_ports || is_windows)
         return PORT_UNTESTED;
-    if (!peers->is_settled || shares_quorum_port(peers))
+    if (!may_test_port(peers) || shares_quorum_port(peers))
         return PORT_CLOSED;
     peers->port_test_end_ms = plat_monotonic_ms() + ZK_PEER_PROBE_MS;
     for (zk_peer_port_t *port = peers->quorum_ports; port != NULL; port = port->next) {

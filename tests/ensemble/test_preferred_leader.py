@@ -1,11 +1,14 @@
 """Tests preferredLeaders on real servers. The simulator tests its timing rules."""
 
+import os
 import socket
 
 import pytest
 
 from ensemble import steps
 from ensemble.breakable import ask
+from ensemble.lists import Reconfigurable
+from harness import wire as w
 from harness.client import Client
 from harness.network import Hosts
 from harness.processes import run
@@ -53,6 +56,24 @@ def test_no_handover_goes_to_a_voter_whose_quorum_port_is_taken(ours):
     with socket.create_server((one.host, one.quorum_port)):
         assert 'cannot listen on it' in run(ours, 'handover', '1', three.config_path, code=1, merged=True).stdout
     wait_for(lambda: run(ours, 'handover', '1', three.config_path, code=None).returncode == 0, 'the handover')
+
+
+def accepts_learners(member):
+    with socket.socket() as probe:
+        return probe.connect_ex((member.host, member.quorum_port)) == 0
+
+
+def test_a_probe_opens_no_quorum_port_while_a_server_list_is_proposed(ours):
+    """The list can appoint a leader, and a learner that reached its test listener would not try again."""
+    one, two, three = ensemble = Reconfigurable([ours] * 3, cfg={'syncLimit': 1000}).start(leader=3)
+    ensemble.wait_for_list()
+    admin = Client(three).authenticate()
+    two.pause()
+    admin.send(w.request(1, w.RECONFIG, w.reconfig(leaving='3')))
+    wait_for(lambda: os.path.exists(one.config_path + '.dynamic.next'), 'the proposal')
+    two.kill()
+    run(ours, 'health', three.config_path, code=None)
+    assert not accepts_learners(one)
 
 
 @pytest.mark.root
