@@ -226,7 +226,6 @@ class Injector:
         elapsed, self.measured = after - self.measured, after
         self._count_loading(elapsed)
         links = {member: 2 * self.links.slow + self.links.congested.get(member.host, 0) if self.links else 0 for member in self.members}
-        quorum_sync = of_quorum(self.sync_delays)
         quorum_ack = of_quorum({member: 2 * self.sync_delays[member] + links[member] for member in self.members})  # it can just miss a sync
         for member, exposure in self.exposures.items():
             stalled = duration((member, 'stalled'), member in self.paused)
@@ -236,9 +235,6 @@ class Injector:
             unresponsive = duration((member, 'unresponsive'), member in self.paused or (member.sid, HUB) in self.cuts)
             exposure.isolated = max(exposure.isolated, isolated * self._runs(member))
             exposure.unresponsive = max(exposure.unresponsive, unresponsive)
-            exposure.sync_delay = max(exposure.sync_delay, self.sync_delays[member])
-            exposure.quorum_sync_delay = max(exposure.quorum_sync_delay, quorum_sync)
-            exposure.link_delay = max(exposure.link_delay, links[member])
             commit_delay = quorum_ack + links[member] + links.get(self.masters.get(member), 0)
             exposure.commit_delay = max(exposure.commit_delay, commit_delay)
             exposure.overdue += elapsed * (commit_delay > self.plan.timeout * 2 / 3)

@@ -198,6 +198,9 @@ def examine(plan, attempt):
         print(f'  pair {number}: ' + ', '.join(f'{name} {value:g}/{totals(theirs)[name]:g}' for name, value in totals(ours).items()))
         if found := verdict.worse(plan, ours, theirs):
             print(*(f'    worse: {text}' for text in found.values()), *(f'    | {line}' for line in timeline.splitlines()), sep='\n')
+        for name, text in verdict.worse(plan, ours, theirs, is_strict=True).items():
+            if name not in found:
+                print(f'    note, overlapping faults: {text} with one fault')
         results.append(ours)
         references.append(theirs)
         # A good repetition of Paddock explains nothing. Only a run in which ZooKeeper is as bad does.

@@ -44,23 +44,19 @@ def test_only_tolerances_and_trade_offs_are_accepted(ours, expected):
     assert findings(ours) == expected
 
 
-@pytest.mark.parametrize('exposure', [
-    Exposure(isolated=4), Exposure(led=True, unresponsive=1, sync_delay=3), Exposure(led=True, unresponsive=1, link_delay=0.2)])
-def test_a_trade_off_excuses_one_move_of_the_clients_of_one_server(exposure):
+def test_a_trade_off_excuses_one_move_of_the_clients_of_one_server():
+    exposure = Exposure(isolated=4)
     assert findings(result(0, exposure, 1, wait=5.5, disconnects=1)) == set()
     assert findings(result(1, exposure, 1, wait=5.5, disconnects=1)) == {'wait', 'disconnects'}
     assert findings(result(0, exposure, 1, wait=11, disconnects=2, expired=1)) == {'wait', 'disconnects', 'expired'}
 
 
-def test_a_slow_disk_alone_excuses_no_change_of_leader():
-    assert findings(result(0, Exposure(led=True, sync_delay=3), 1, wait=4, disconnects=1)) == {'wait', 'disconnects'}
-
-
-def test_a_failover_excuses_nothing_if_it_was_known_to_cost_more_than_the_stall():
-    ours = result(0, Exposure(led=True, unresponsive=1, sync_delay=0.7, quorum_sync_delay=0.7), 1, wait=6, disconnects=1)
-    disks = Fault('slow disks', 0, 0, 20)
-    assert findings(ours, disks, Fault('stall', 0, 0, 1)) == set()
-    assert findings(ours, disks, Fault('stall', 0, 5, 1)) == findings(ours, disks) == {'wait', 'disconnects'}
+def test_only_overlapping_faults_excuse_a_longer_wait_and_one_more_disconnection():
+    ours, disks = result(0, Exposure(led=True), 1, wait=9, disconnects=1), Fault('slow disks', 0, 0, 5)
+    assert findings(ours, disks) == findings(ours, disks, Fault('stall', 0, 10, 1)) == {'wait', 'disconnects'}
+    overlapping = disks, Fault('stall', 0, 3, 1)
+    assert findings(ours, *overlapping) == set()
+    assert findings(result(wait=60, disconnects=2, expired=1, join=60), *overlapping) == {'wait', 'disconnects', 'expired', 'join'}
 
 
 @pytest.mark.parametrize('expired, outcome', [

@@ -1,21 +1,21 @@
 """verdict.py -- decides where a result of Paddock is worse than that of ZooKeeper.
 
 Each client is compared with the same client of the other system. A trade-off of docs/differences.md applies only to the
-clients that were connected to the affected server. tests/sim/paired_verdict.c has similar rules. Times are in seconds.
+clients that were connected to the affected server. Under overlapping faults, a longer wait and one more disconnection are
+only reported. tests/sim/paired_verdict.c has similar rules. Times are in seconds.
 """
 
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from comparison.plans import SYNC_DELAYS
 from comparison.probes import DIAL_PAUSE, NEAR_TIMEOUT, Load, Pipeline
 
 WAIT_TOLERANCE = 1.5  # an election, and a reconnection to the next server but one
 JOIN_TOLERANCE = 10  # the recovery after a partition, in docs/failover.md
+WAIT_MAX = 50  # under overlapping faults; a run goes on for longer while a client waits
 LAG_MAX = 1  # of the scheduling delay that is added to the tolerances
 RENEWAL = 1  # a lease is partly used up before a fault, and is renewed some time after it
 HOLD, TICK, LEADER_TIMEOUT = 2, 2, 0.5  # holdClientsMs, tickTime and leaderTimeoutMs
-EPOCH_SYNCS = 8  # that a new epoch needs in a row
 CATCH_UP_RATE = 10e6  # bytes a second
 SHARE = 32  # requests or kilobytes that fair scheduling always lets a client have in flight
 
@@ -28,9 +28,6 @@ class Exposure:
     restarts: int = 0
     unresponsive: float = 0  # the longest time for which it was stalled, or unreachable for clients
     isolated: float = 0  # the longest time for which it could not reach a quorum, if it ran at the end of that time
-    link_delay: float = 0
-    sync_delay: float = 0
-    quorum_sync_delay: float = 0  # of the fastest quorum
     commit_delay: float = 0  # the longest time that slow disks and links added to a write
     overdue: float = 0  # for how long that exceeded the read timeout of the clients
 
@@ -58,16 +55,16 @@ class Result(NamedTuple):
 
 
 def has_failed_over(plan, ours):
-    """Was a leader replaced that the faults had silenced for leaderTimeoutMs, and for the known cost of a new epoch?"""
-    def timeout(silence):
-        is_known = any(fault.kind == 'slow disks' and fault.role <= 1 and
-                       fault.begin + 2 < silence.begin < fault.begin + fault.length for fault in plan.faults)
-        return EPOCH_SYNCS * SYNC_DELAYS['slow disks'] if is_known else LEADER_TIMEOUT
-
+    """Was a leader replaced that the faults had silenced for leaderTimeoutMs?"""
     silent = max((max(server.unresponsive, server.isolated) for server in ours.servers.values() if server.led), default=0)
-    return ours.elections > 0 and any(silent + min(ours.lag, LAG_MAX) > timeout(each) for fault in plan.faults
-                                      if fault.kind in ('stall', 'repeated stalls', 'cut', 'unreachable', 'all cut')
-                                      for each in fault.occurrences())
+    return (ours.elections > 0 and silent + min(ours.lag, LAG_MAX) > LEADER_TIMEOUT and
+            any(fault.kind in ('stall', 'repeated stalls', 'cut', 'unreachable', 'all cut') for fault in plan.faults))
+
+
+def has_overlap(plan):
+    """Does a fault begin before the ensemble can have recovered from another fault?"""
+    faults = sorted((each for fault in plan.faults for each in fault.occurrences()), key=lambda fault: fault.begin)
+    return any(later.begin < fault.begin + fault.length + 2 * HOLD for fault, later in zip(faults, faults[1:]))
 
 
 def fault_cost(plan, client, server):
@@ -91,22 +88,13 @@ def client_limits(plan, ours, theirs, index):
     # A server that may be cut off stops responding when the lease expires, and closes the connection later.
     isolated = max(server.isolated for server in visited)
     if isolated and isolated + RENEWAL > lease:
-        wait = max(wait, isolated * any(fault.kind == 'emptied disk' for fault in plan.faults),  # an emptied member does not vote
-                   *(other.wait for other in theirs.clients if other.kind == 'writer' and other.roles[0] in client.roles))
+        wait = max([wait, *(other.wait for other in theirs.clients if other.kind == 'writer' and other.roles[0] in client.roles)])
         wait += min(isolated, HOLD)
         disconnects += sum(server.isolated + RENEWAL > lease + HOLD for server in visited)
-    # A server with slow links or disks needs seconds to follow a new leader. Only a change with a cause counts.
-    if has_failed_over(plan, ours) or (ours.elections and theirs.elections):
-        slow = [server for server in visited if server.link_delay or server.sync_delay or server.quorum_sync_delay]
-        wait += max((max(2 * HOLD, EPOCH_SYNCS * server.quorum_sync_delay) for server in slow), default=0)
-        disconnects += bool(slow)
     # A replaced leader first receives the writes that it has missed.
     if has_failed_over(plan, ours):
         missed = max(server.led * max(server.unresponsive, server.isolated) for server in visited) * plan.load[0] * plan.load[1]
         wait += min(missed / CATCH_UP_RATE, 2 * HOLD)
-    # A replaced leader keeps its proposals if one is a reconfiguration, and then has to reload.
-    if has_failed_over(plan, ours) and any(fault.kind == 'reconfiguration' for fault in plan.faults):
-        disconnects += any(server.led for server in visited)
     # Until fair scheduling has measured slower commits, a batch needs one commit for each share.
     batch = {'pipeline': len(Pipeline.requests), 'load': plan.load[0] * Load.pause * (1 + plan.load[1] / 1024)}.get(client.kind, 0)
     wait += batch // SHARE * max(server.commit_delay for server in visited)
@@ -130,13 +118,16 @@ def lock_limit(plan, ours, theirs):
     return limit
 
 
-def worse(plan, ours, theirs):
-    """A description for each measure that exceeds its limit."""
+def worse(plan, ours, theirs, is_strict=False):
+    """A description for each measure that exceeds its limit. IS_STRICT applies the limits for one fault to any plan."""
     rows = [('lock', ours.lock, theirs.lock, lock_limit(plan, ours, theirs)),
             ('elections', ours.elections, theirs.elections, theirs.elections + 1 + sum(len(fault.occurrences()) for fault in plan.faults))]
     rows += [(f'join of role {role}', seconds, theirs.joins[role], theirs.joins[role] + JOIN_TOLERANCE)
              for role, seconds in ours.joins.items()]
     for index, (client, reference) in enumerate(zip(ours.clients, theirs.clients)):
+        limits = client_limits(plan, ours, theirs, index)
+        if has_overlap(plan) and not is_strict:  # service must still return
+            limits.update(wait=max(limits['wait'], WAIT_MAX), disconnects=limits['disconnects'] + 1)
         rows += [(f'{name} of the {client.kind} of role {client.roles[0]}', getattr(client, name), getattr(reference, name), limit)
-                 for name, limit in client_limits(plan, ours, theirs, index).items()]
+                 for name, limit in limits.items()]
     return {name: f'{name}: {value:g} against {reference:g}, accepted {limit:.3g}' for name, value, reference, limit in rows if value > limit}

@@ -39,7 +39,6 @@ static const mutant_t mutants_of_service[] = {
     {"stall_restarts_timeouts", "stalls that keep the session of a dead client", false, 100},
     {"observer_leaves_silent_follower", "an observer that moves after a short stall of its follower", false, 100},
     {"deserted_leader_applies_proposals", "a replaced leader that disconnects its writers", false, 100},
-    {"needed_voter_waits", "a voter that does not join a leader that needs it", false, 100},
     {NULL, NULL, false, 0}};
 
 static bool is_noticed(const sim_run_options_t *options, const mutant_t *mutant)

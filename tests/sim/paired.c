@@ -70,6 +70,7 @@ static void draw_plan(sim_paired_plan_t *plan, const sim_run_options_t *options,
     int servers;
 
     memset(plan, 0, sizeof(*plan));
+    plan->seed = seed;
     zk_random_seed(&random, seed);
     draw_config(&plan->config, &random);
     servers = plan->config.voters + plan->config.observers;

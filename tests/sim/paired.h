@@ -7,8 +7,7 @@
 enum {
     SIM_PAIRED_FAULTS_MAX = 3,
     SIM_PAIRED_WRITE_PAUSE_MS = 400,
-    SIM_PAIRED_DIAL_PAUSE_MS = 500, /* the mean of the Java client's */
-    SIM_PAIRED_EPOCH_SYNCS = 8      /* that a new epoch needs in a row */
+    SIM_PAIRED_DIAL_PAUSE_MS = 500 /* the mean of the Java client's */
 };
 
 typedef enum sim_paired_kind {
@@ -39,6 +38,7 @@ typedef struct sim_paired_fault {
 } sim_paired_fault_t;
 
 typedef struct sim_paired_plan {
+    uint64_t seed;
     sim_config_t config;
     bool has_member_down; /* the last follower, throughout each episode */
     int dying_role;       /* of the server whose extra client dies at the beginning of each episode */
@@ -62,11 +62,8 @@ typedef struct sim_paired_exposure {
     int64_t restarts;
     int64_t unresponsive_ms; /* the longest time for which it was stalled, or unreachable for clients */
     int64_t isolated_ms;     /* the longest time for which it ran and could not reach a quorum */
-    int64_t sync_ms;         /* 0: its disk was never slow */
     int64_t commit_ms;       /* the longest time that slow disks and links added to a write */
     int64_t overdue_ms;      /* for how long that exceeded the read timeout of the clients */
-    bool has_slow_link;
-    bool has_led_change; /* it led when a reconfiguration was requested */
 } sim_paired_exposure_t;
 
 /* What happened in one episode. */
@@ -76,8 +73,7 @@ typedef struct sim_paired_result {
     int64_t lock_ms;               /* until the session of the dead client was closed */
     int64_t join_ms;               /* from the end of the faults until all servers served */
     int64_t elections, departures; /* new epochs; voters that have left their role, also to return to it */
-    int64_t quorum_sync_ms;        /* the longest sync time of the fastest quorum */
-    bool was_leader_silent;        /* for leaderTimeoutMs, and for the known cost of a new epoch */
+    bool was_leader_silent;        /* for leaderTimeoutMs */
 } sim_paired_result_t;
 
 /* Run one episode of PLAN on SIM (paired_episode.c). */

@@ -38,7 +38,6 @@ typedef struct episode {
     bool is_active[SIM_PAIRED_FAULTS_MAX];
     /* for how long each of these conditions has been true */
     int64_t isolated_ms[SIM_SERVERS_MAX], unresponsive_ms[SIM_SERVERS_MAX], silent_ms[SIM_SERVERS_MAX];
-    int64_t slow_quorum_ms;
     bool has_served[SIM_SERVERS_MAX]; /* at the last step */
     int64_t now_ms; /* since the episode began */
 } episode_t;
@@ -188,8 +187,6 @@ static void reconfigure(episode_t *episode, const sim_server_t *server, bool on)
              2181 + server->index);
     request.joining_servers = zk_str(line);
     episode->result->servers[episode->role_of[server->index]].restarts += is_spare; /* of its role */
-    if (current_leader(sim) != NULL)
-        episode->result->servers[episode->role_of[current_leader(sim)->index]].has_led_change = true;
     sim_client_change(sim, &sim->clients[BUSY_WRITER], &request);
 }
 
@@ -324,19 +321,14 @@ static int64_t count_while(int64_t *duration_ms, bool is_true)
     return *duration_ms = is_true ? *duration_ms + STEP_MS : 0;
 }
 
-static int64_t sync_delay_ms(const sim_t *sim, int index)
-{
-    return sim->servers[index].disk.slow_factor;
-}
-
 /* A proposal can just miss a sync. */
 static int64_t ack_delay_ms(const sim_t *sim, int index)
 {
-    return 2 * sync_delay_ms(sim, index) + sim->congestion_us[index][0] / SIM_MS;
+    return 2 * (int64_t)sim->servers[index].disk.slow_factor + sim->congestion_us[index][0] / SIM_MS;
 }
 
 /* The delay of the fastest quorum of the available voters, or of all of them if they are no quorum. */
-static int64_t of_quorum(const episode_t *episode, int64_t (*delay_ms)(const sim_t *, int))
+static int64_t quorum_delay_ms(const episode_t *episode)
 {
     const sim_t *sim = episode->sim;
     int64_t quorum_ms = 0;
@@ -344,13 +336,13 @@ static int64_t of_quorum(const episode_t *episode, int64_t (*delay_ms)(const sim
     for (int i = 0; i < sim->config.voters; i++) {
         int faster = 0;
 
-        if (delay_ms(sim, i) == 0 || !runs(sim, &sim->servers[i]))
+        if (ack_delay_ms(sim, i) == 0 || !runs(sim, &sim->servers[i]))
             continue;
         for (int j = 0; j < sim->config.voters; j++)
             faster += runs(sim, &sim->servers[j]) && episode->isolated_ms[j] == 0 &&
-                      delay_ms(sim, j) < delay_ms(sim, i);
+                      ack_delay_ms(sim, j) < ack_delay_ms(sim, i);
         if (2 * faster <= sim->config.voters)
-            raise_to(&quorum_ms, delay_ms(sim, i));
+            raise_to(&quorum_ms, ack_delay_ms(sim, i));
     }
     return quorum_ms;
 }
@@ -358,7 +350,7 @@ static int64_t of_quorum(const episode_t *episode, int64_t (*delay_ms)(const sim
 static void measure_exposure(episode_t *episode)
 {
     const sim_t *sim = episode->sim;
-    int64_t quorum_ms = of_quorum(episode, ack_delay_ms);
+    int64_t quorum_ms = quorum_delay_ms(episode);
 
     for (int i = 0; i < sim->servers_count; i++) {
         const sim_server_t *server = &sim->servers[i];
@@ -371,30 +363,22 @@ static void measure_exposure(episode_t *episode)
         if (runs(sim, server))
             raise_to(&exposure->isolated_ms, episode->isolated_ms[i]);
         raise_to(&exposure->unresponsive_ms, count_while(&episode->unresponsive_ms[i], is_unresponsive));
-        raise_to(&exposure->sync_ms, server->disk.slow_factor);
         raise_to(&exposure->commit_ms, commit_ms);
         exposure->overdue_ms += commit_ms > sim->config.session_timeout_ms * 2 / 3 ? STEP_MS : 0;
-        exposure->has_slow_link |= sim->far_us > 0 || sim->congestion_us[i][0] > 0;
     }
 }
 
 static void measure_leader(episode_t *episode)
 {
     const sim_t *sim = episode->sim;
-    int64_t sync_ms = of_quorum(episode, sync_delay_ms);
 
-    raise_to(&episode->result->quorum_sync_ms, sync_ms);
-    count_while(&episode->slow_quorum_ms, sync_ms > 0);
     for (int i = 0; i < sim->config.voters; i++) {
         const sim_server_t *server = &sim->servers[i];
         bool leads = server->up && zk_zab_state(zk_replica_zab(server->replica)) == ZK_SERVER_LEADING;
         int64_t silent_ms =
             count_while(&episode->silent_ms[i], leads && (!runs(sim, server) || episode->isolated_ms[i] > 0));
-        int64_t timeout_ms = sim->config.leader_timeout_ms;
 
-        if (episode->slow_quorum_ms - silent_ms > 2 * sync_ms + WRITE_PAUSE_MS) /* the followers have measured it */
-            raise_to(&timeout_ms, SIM_PAIRED_EPOCH_SYNCS * sync_ms * sim->config.sync_min_us / SIM_MS);
-        episode->result->was_leader_silent |= silent_ms >= timeout_ms;
+        episode->result->was_leader_silent |= silent_ms >= sim->config.leader_timeout_ms;
     }
 }
 

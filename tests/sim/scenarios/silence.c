@@ -529,6 +529,26 @@ static void plain_learner(sim_t *sim, int variant)
     expect_no_change(sim);
 }
 
+/* The former leader returns just when the only follower of its successor becomes unreachable. */
+static void needed_voter_returns(sim_t *sim, int variant)
+{
+    sim_server_t *former = story_leader(sim, 3), *leader, *follower;
+    int64_t epoch;
+
+    story_commits(sim, 5 + variant);
+    story_off(sim, former);
+    leader = story_leader(sim, 2);
+    story_commits(sim, 5);
+    epoch = leader->disk.current_epoch;
+    follower = &sim->servers[3 - former->index - leader->index];
+    story_cut(sim, follower, true);
+    story_on(sim, former);
+    story_serves(sim, former);
+    if (former->disk.current_epoch != epoch)
+        sim_fail(sim, "a voter does not join the leader that needs it");
+    story_cut(sim, follower, false);
+}
+
 const story_t sim_stories_silence[] = {
     {"silent", "writes pause for less than a second when the leader falls silent", "silent_leader_stays", three,
      silent_leader, 4},
@@ -550,6 +570,8 @@ const story_t sim_stories_silence[] = {
      with_observer_master, observer_avoids_former_leader, 4},
     {"master-behind", "a follower sends no snapshot to an observer that is ahead of it", "master_sends_old_snapshot",
      master_with_snapshots, observer_is_ahead, 2},
+    {"needed voter", "a voter joins a leader whose quorum it completes", "needed_voter_waits", three,
+     needed_voter_returns, 3},
     {"deserted", "a leader that was replaced during a pause follows at once", "deserted_leader_waits_for_tick", three,
      replaced_leader_wakes, 3},
     {"stalls", "only the first of repeated stalls causes an election", "stall_is_forgotten", three_quiet,
