@@ -16,6 +16,7 @@ APPOINTED = 'Handing over to server %d'
 ELECTED = 'Handing over: the other voters elect'
 
 
+@pytest.mark.builds('native', 'address', 'thread')
 def test_a_leader_that_is_stopped_names_its_successor(ours):
     ensemble = steps.patient([ours] * 4, observers=[4]).start()
     load = steps.load_on(ensemble)

@@ -62,6 +62,7 @@ def damage(member):
 
 
 @pytest.mark.together
+@pytest.mark.builds('native', 'address', 'thread')
 def test_two_servers_with_a_damaged_log_recover_from_the_third(ensemble):
     create(ensemble[1], *HUNDRED)
     for member in ensemble:

@@ -41,6 +41,7 @@ def start_again(ensemble, sids=None):
 
 
 @EITHER_LIST
+@pytest.mark.builds('native', 'address', 'thread')
 def test_the_survivor_continues_above_the_zxids_that_it_missed(build, reconfig):
     one, two, three = ensemble = start_with_data(Ensemble([build.server] * 3, cfg={'reconfigEnabled': reconfig}))
     ensemble.kill_all()

@@ -51,6 +51,7 @@ def test_a_standalone_server_reports_the_setting_as_ignored(ours):
     assert 'preferredLeaders is set and has no effect' in Server(ours, {'preferredLeaders': 1}).start().log()
 
 
+@pytest.mark.builds('native', 'address', 'thread')
 def test_no_handover_goes_to_a_voter_whose_quorum_port_is_taken(ours):
     one, _, three = steps.patient([ours] * 3).start(leader=3)
     with socket.create_server((one.host, one.quorum_port)):
@@ -63,6 +64,7 @@ def accepts_learners(member):
         return probe.connect_ex((member.host, member.quorum_port)) == 0
 
 
+@pytest.mark.builds('native', 'address', 'thread')
 def test_a_probe_opens_no_quorum_port_while_a_server_list_is_proposed(ours):
     """The list can appoint a leader, and a learner that reached its test listener would not try again."""
     one, two, three = ensemble = Reconfigurable([ours] * 3, cfg={'syncLimit': 1000}).start(leader=3)

@@ -41,6 +41,7 @@ def test_members_without_a_znode_accept_restored_data(ours):
     assert '/app2/a' in same_tree(launch(ensemble, 3).settle())
 
 
+@pytest.mark.builds('native', 'address', 'thread')
 def test_a_refused_leader_keeps_its_data_and_the_message_compares_both_sides(ours):
     ensemble = restore_to_one_member_after_a_trial(ours, '/left')
     launch(ensemble, 1, 2)[2].wait_for_log('refuses to follow server 1')

@@ -143,6 +143,7 @@ def test_waiting_writes_do_not_throttle_the_backup(ours, build):
     assert names_in_backup(build, server) == {'old'}
 
 
+@pytest.mark.builds('native', 'address', 'thread')
 def test_writes_resume_when_the_directory_is_put_back(ours):
     server = Server(ours)
     client = start(server)
@@ -156,6 +157,7 @@ def test_writes_resume_when_the_directory_is_put_back(ours):
 
 @pytest.mark.parametrize('lose', [empty, lambda server: logs(server)[-1].unlink(),
                                   lambda server: os.truncate(logs(server)[-1], 0)], ids=['all', 'log', 'content'])
+@pytest.mark.builds('native', 'address', 'thread')
 def test_the_tree_is_saved_again_before_the_next_acknowledgement(ours, lose):
     server = Server(ours)
     client = start(server)
@@ -294,6 +296,7 @@ def test_a_follower_without_a_log_completes_no_quorum(ours):
 
 
 @pytest.mark.parametrize('lose', [relocate, relocate_and_keep])
+@pytest.mark.builds('native', 'address', 'thread')
 def test_a_leader_without_a_log_gives_way(ours, lose):
     ensemble, _ = start_ensemble(ours)
     client = Client(ensemble[1])

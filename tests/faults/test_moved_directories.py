@@ -195,6 +195,7 @@ def test_a_rolling_restart_saves_an_ensemble_that_has_lost_all_directories(ours,
     assert [names(member) for member in ensemble.settle()] == [{'a'}] * 3
 
 
+@pytest.mark.builds('native', 'address', 'thread')
 def test_emptied_members_store_their_tree_for_a_write_after_an_election(ours):
     ensemble = Ensemble([ours] * 3).start(leader=3)
     Client(ensemble[3]).create('/a')

@@ -90,6 +90,15 @@ class _Drawing:
         return ['alone 1', 'write', 'stop 1', 'save 1', f'restore {self.pick("2", "23", "23")} 1',
                 f'alone {self.pick(self.some(), self.all)}', self.pick('read', 'read', 'write')]
 
+    def disaster(self):
+        """One member has the only data. It continues alone, or in a new ensemble that has been tried out."""
+        kept = self.pick(*self.all)
+        lost = self.all.replace(kept, '')
+        if self.pick(False, True):
+            return [f'force {kept} {self.pick("emptied", "unchanged")}', 'settle']
+        return [f'save {kept}', self.down(self.all), f'empty {lost} both directory', f'start {lost}', 'trial',
+                *self.maybe(f'restart {lost}'), *self.maybe(self.down(lost)), *self.maybe(f'recover {kept} {kept}'), 'settle']
+
     def round(self):
         if self.random.random() < 0.2:
             return [*self.accident(self.some()), 'settle']
@@ -110,7 +119,8 @@ class _Drawing:
                   *self.maybe('snapCount=10'), *self.pick((), (), (), ('digest.enabled=false',))]
         first = self.grow() if len(self.all) > 1 and self.random.random() < 0.25 else []
         return [' '.join(layout), *first, 'settle', f'save {self.all}',
-                *(step for _ in range(ROUNDS) for step in self.round())]
+                *(step for _ in range(ROUNDS) for step in self.round()),
+                *(self.disaster() if len(self.all) > 1 and self.random.random() < 0.3 else ())]
 
 
 def draw(seed):

@@ -199,6 +199,15 @@ class Operator:
             with self.requests(group):
                 self.observe(group)
 
+    def trial(self):
+        """Creates and deletes a znode, as an operator does to try a new ensemble."""
+        for group in self.serving():
+            path = f'/trial{next(self.numbers)}'
+            with self.requests(group), Client(group[0], seconds=request_seconds(group)) as client:
+                client.create(path)
+                client.delete(path)
+                client.end_session()
+
     def write(self, machines=None):
         for group in self.serving():
             if machines is None or set(machines) & set(group):
@@ -427,6 +436,37 @@ class Operator:
         self.clean(machines, older)
 
     # ---- the end of a round
+
+    def force(self, machines, others):
+        """Continues on one member. The OTHERS, `emptied` or `unchanged`, return too early with their usual zoo.cfg."""
+        self.settle()
+        survivor, name = machines[0], f'w{len(self.times)}-9-0'
+        lost = [machine for machine in self.machines if machine is not survivor]
+        if self.is_java or not lost:
+            return
+        self.kill(self.machines)
+        self.run(self.build.tool, 'force-new-ensemble', '--yes', survivor.config_path)
+        survivor.start(keep_config=True)
+        if others == 'emptied':
+            self.empty(lost, 'both', 'directory')
+        self.start(lost)
+        with Client(survivor) as client:
+            client.create('/' + name)
+        for names in survivor.data.certain, survivor.data.possible, self.ledger.acknowledged, self.ledger.required:
+            names.add(name)
+        self.check_one_leader()
+        survivor.stop()
+        self.check_one_leader()
+        survivor.launch(keep_config=True)
+        self.check_one_leader()
+        self.stop([*lost, survivor])  # from here on, the steps that the command has printed
+        self.empty(lost, 'both', 'directory')
+        self.start([survivor])
+
+    def check_one_leader(self):
+        self.serving()
+        if sum(machine.role() == 'leader' for machine in self.machines) > 1:
+            raise Finding('two servers lead')
 
     def rescue(self):
         """Follows the manual after an accident with running servers. That must keep every acknowledged write."""

@@ -18,6 +18,8 @@ PLANS = {
     'election after a move': 'ensemble; settle; move 123 both directory; write; restart 3; restart 2; write; settle',
     'all members damaged': 'ensemble split; settle; restart 123; settle; write; stop 123; expire 123 2; settle',
     'restored beside a new ensemble': 'ensemble; settle; save 3; kill 123; empty 123 both directory; start 12; write; recover 3 3; settle',
+    'restored after a trial': 'ensemble; settle; save 3; kill 123; empty 12 both directory; start 12; trial; stop 12; recover 3 3; settle',
+    'forced': 'ensemble; force 1 emptied; settle',
     'all logs lost': 'ensemble split; settle; restart 123; write; stop 123; empty 123 log files; settle',
     'larger disk': 'standalone; settle; relocate 1 both copy; write; rescue; settle',
     'larger disk in a quorum': 'ensemble; settle; stop 2; relocate 1 both copy; write; kill 13; start 12; settle',
@@ -38,6 +40,12 @@ def test_seed(build, seed):
 
 @pytest.mark.parametrize('name', PLANS)
 def test_plan(build, name):
+    Operator(PLANS[name], build).play()
+
+
+@pytest.mark.builds('address', 'thread')
+@pytest.mark.parametrize('name', ['write during a reset', 'restored beside a new ensemble', 'all directories deleted'])
+def test_plan_with_sanitizers(build, name):
     Operator(PLANS[name], build).play()
 
 
