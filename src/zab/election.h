@@ -101,8 +101,8 @@ bool zk_election_receive(zk_election_t *election, int64_t sid, zk_str_t bytes, i
  * each quorum of the other. */
 bool zk_election_has_our_voters(const zk_election_t *election, int64_t sid);
 
-/* Is SID a member without a vote, whose own list has a quorum that needs none of our voters?  Voters and unlisted
- * servers have such lists while an ensemble grows, and must then receive the data before they can elect a leader. */
+/* Did SID last send a list under which a quorum needs none of our voters?  False for one of our voters, because every
+ * quorum that it joins has one of them. */
 bool zk_election_could_secede(const zk_election_t *election, int64_t sid);
 
 /* Server SID has no running process: do not wait for its vote. */

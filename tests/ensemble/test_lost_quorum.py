@@ -291,10 +291,10 @@ def test_the_survivor_does_not_begin_to_lead_beside_an_old_leader(build, reconfi
     assert Client(one.start(keep_config=True)).exists('/kept')
 
 
-def test_servers_that_a_static_list_is_growing_by_receive_the_data(build):
-    one, two, three = ensemble = Ensemble([build.server] * 3, cfg={'standaloneEnabled': 'false'})
+def test_a_leader_does_not_serve_an_unlisted_server_that_could_elect_another_one(build):
+    one, two, _ = ensemble = Ensemble([build.server] * 3, cfg={'standaloneEnabled': 'false'})
     one.members = [1]
-    Client(one.start()).create('/kept', b'x')
-    two.start()
-    three.start()
-    assert [Client(member).get('/kept') for member in ensemble] == [b'x'] * 3
+    one.start()
+    two.launch()
+    wait_for(lambda: 'is not served' in one.log() or two.role(), 'the decision')
+    assert ensemble.roles() == {1: 'leader', 2: None}
