@@ -19,7 +19,7 @@ void zk_peer_snapshot_begin(zk_peer_snapshot_t *snapshot, int64_t record_bytes_m
     zk_snapshot_body_init(&snapshot->body, &nobody, record_bytes_max);
     snapshot->begun = true;
     snapshot->has_input = snapshot->is_packed = false;
-    snapshot->unpacked = (zk_buffer_t)ZK_BUFFER_INIT;
+    snapshot->unpacked = ZK_BUFFER_INIT;
     snapshot->held = 0;
 }
 
