@@ -298,3 +298,16 @@ def test_a_leader_does_not_serve_an_unlisted_server_that_could_elect_another_one
     two.launch()
     wait_for(lambda: 'is not served' in one.log() or two.role(), 'the decision')
     assert ensemble.roles() == {1: 'leader', 2: None}
+
+
+def test_a_voter_is_served_whatever_its_static_list_adds(build):
+    ensemble = Ensemble([build.server] * 7)
+    for sid in 2, 3:
+        ensemble[sid].members = [1, 2, 3]
+        ensemble[sid].launch()
+    leader = ensemble.settle().leader()
+    ensemble[1].members = [1, 2, 3, 4, 5, 6, 7]
+    for sid in 4, 5, 1:
+        ensemble[sid].launch()
+    wait_for(lambda: ensemble[1].role(), 'the voter to serve')
+    assert leader.role() == 'leader'
