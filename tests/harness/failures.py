@@ -33,7 +33,7 @@ INTERFACE_TESTS = (
         'applications': 'bindings kazoo python_suites',
         'conformance': 'fairness limits paused_connections throttle words',
         'packages': 'archive container install_verb',
-        'windows': 'chinese downloads logins mistakes pages pause quickstart rights secured selftest stores tutorial watchdog',
+        'windows': 'chinese downloads logins mistakes pages pause quickstart report rights secured selftest stores tutorial watchdog',
     }.items() for name in names.split()))
 
 

@@ -7,13 +7,17 @@
 #include <string.h>
 #include <CUnit/Basic.h>
 
+#include <apr_env.h>
 #include <apr_file_info.h>
 #include <apr_file_io.h>
 #include <apr_strings.h>
+#include <apr_time.h>
 
 #include "base/log.h"
 #include "base/plat.h"
 #include "lib/texts.h"
+
+enum { EXIT_TIMED_OUT = 124 }; /* as timeout(1) */
 
 static apr_pool_t *test_pool;
 static const zk_test_suite_t *const *all_suites;
@@ -52,12 +56,56 @@ static const zk_test_suite_t *current_suite(void)
     return NULL;
 }
 
+/* Write the name of the running test to the file ZK_TEST_PROGRESS, where it survives a crash. */
+static void record_progress(void)
+{
+    static char path[1024];
+    char *value;
+    FILE *file;
+
+    if (apr_env_get(&value, "ZK_TEST_PROGRESS", test_pool) == APR_SUCCESS) {
+        apr_cpystrn(path, value, sizeof(path));
+        (void)apr_env_delete("ZK_TEST_PROGRESS", test_pool); /* some tests start this executable again */
+    }
+    file = path[0] != '\0' ? fopen(path, "w") : NULL;
+    if (file == NULL)
+        return;
+    fprintf(file, "\nLast test started: %s: %s\n", CU_get_current_suite()->pName, CU_get_current_test()->pName);
+    fclose(file);
+}
+
+static void exit_at_timeout(void *baton)
+{
+    const long *timeout_s = baton;
+
+    apr_sleep(apr_time_from_sec(*timeout_s));
+    fprintf(stderr, "\nTimed out after %ld s (ZK_TEST_TIMEOUT)\n", *timeout_s);
+    fflush(stderr);
+    _Exit(EXIT_TIMED_OUT);
+}
+
+/* Exit ZK_TEST_TIMEOUT seconds after the first call.  A batch file cannot set a timeout for a command. */
+static void start_timeout(void)
+{
+    static long timeout_s;
+    const char *value = getenv("ZK_TEST_TIMEOUT");
+    plat_thread_t thread;
+
+    if (value == NULL || timeout_s > 0)
+        return;
+    timeout_s = strtol(value, NULL, 10);
+    if (timeout_s > 0 && plat_thread_start(&thread, exit_at_timeout, &timeout_s) == APR_SUCCESS)
+        plat_thread_detach(thread);
+}
+
 static void before_each(void)
 {
     const zk_test_suite_t *suite = current_suite();
 
     apr_pool_create(&test_pool, NULL);
     test_directory = NULL;
+    record_progress();
+    start_timeout();
     zk_test_setup_log();
     if (suite != NULL && suite->setup != NULL)
         suite->setup();

@@ -31,6 +31,9 @@ typedef struct zk_test_suite {
     extern const zk_test_suite_t symbol;                                                           \
     const zk_test_suite_t symbol = {name, tests, setup, teardown}
 
+/* A test that lacks an administrator's permissions prints this text; win/test.cmd then reports it as skipped. */
+#define ZK_TEST_NOT_ADMINISTRATOR "(not an administrator: not run) "
+
 /* Run SUITES (ended by NULL) and return the exit code for main.  An argument selects the suites
  * whose name contains it. */
 int zk_test_run(int argc, const char *const *argv, const zk_test_suite_t *const *suites);
