@@ -65,6 +65,22 @@ jobs:
         env:
           PADDOCK_COMPILER: ${{ matrix.compiler }}
 
+  # The README's three commands.  The runner has an MSYS2 in C:\msys64, and no drive E:.
+  readme-windows:
+    runs-on: windows-2022
+    timeout-minutes: 90
+    env:
+      MSYS2_ROOT: C:\new\msys64
+    defaults:
+      run:
+        shell: cmd
+    steps:
+      - uses: actions/checkout@v5
+      - run: 'if not exist E:\ subst E: "%RUNNER_TEMP%"'
+      - run: win\quickstart.cmd
+      - run: win\install.cmd E:\zk1
+      - run: win\test.cmd
+
   macos:
     runs-on: macos-latest
     timeout-minutes: 60
