@@ -1,6 +1,7 @@
 """Tests the downloads of a first build on Windows, with this system's CMake and bash."""
 
 import hashlib
+import os
 import socket
 import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -59,14 +60,29 @@ def test_a_silent_mirror_ends_with_the_file_and_the_options(tmp_path):
 
 
 def test_pacman_uses_only_the_mirror_and_still_checks_signatures(tmp_path):
-    (tmp_path / 'pacman').write_text('#!/bin/sh\ncat "$2"; echo "$3"\n')
+    (tmp_path / 'pacman').write_text('#!/bin/sh\ncat "$2"; echo "$3 $PPID"\n')
     (tmp_path / 'pacman').chmod(0o755)
     (tmp_path / 'conf').write_text('SigLevel = Required\n[ucrt64]\nInclude = /etc/pacman.d/mirrorlist.mingw\n'
                                    '[msys]\nInclude = /etc/pacman.d/mirrorlist.msys\n')
     done = run(options.ROOT + '/win/pacman.sh', '-Syu', env=environment(
-        PATH=f'{tmp_path}:/usr/bin:/bin', PACMAN_CONF=f'{tmp_path}/conf', MSYS2_MIRROR='file:///m/'))
+        PATH=f'{tmp_path}:/usr/bin:/bin', PACMAN_CONF=f'{tmp_path}/conf', MSYS2_MIRROR='file:///m/', TMPDIR=str(tmp_path)))
     assert done.stdout.splitlines() == ['SigLevel = Required', '[ucrt64]', 'Server = file:///m/mingw/$repo/', '[msys]',
-                                        'Server = file:///m/msys/$arch/', '-Syu']
+                                        'Server = file:///m/msys/$arch/', f'-Syu {os.getpid()}']  # no shell remains
+
+
+@pytest.mark.parametrize('tasklist, is_stale', [('echo bash.exe', True), ('echo pacman.exe', False), ('exit 1', False)])
+def test_the_work_of_a_killed_pacman_is_finished_but_a_running_one_keeps_its_lock(tmp_path, tasklist, is_stale):
+    for name, text in (('pacman', 'echo "$*"'), ('tasklist.exe', tasklist)):
+        (tmp_path / name).write_text(f'#!/bin/sh\n{text}\n')
+        (tmp_path / name).chmod(0o755)
+    paths = [tmp_path / name for name in ('local/zlib-1.3-1/files', 'local/gcc-libs-16.1-2/mtree', 'db.lck')]
+    for path in paths:
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.touch()
+    output = run(options.ROOT + '/win/pacman.sh', '-Syu',
+                 env=environment(PATH=f'{tmp_path}:/usr/bin:/bin', PACMAN_DB=str(tmp_path))).stdout
+    assert [path.exists() for path in paths] == [True, not is_stale, not is_stale]
+    assert ('-S gcc-libs --noconfirm --overwrite *\n' in output) == is_stale
 
 
 @pytest.mark.long

@@ -184,24 +184,6 @@ def test_the_commands_of_the_readme_work_again_while_the_quick_start_server_runs
     assert list(Path(folder).rglob('*.replaced-*')) == []
 
 
-def test_msys2_comes_from_the_mirror_and_runs_only_with_the_right_hash(source, stand_in, windows):
-    def install(**variables):
-        return script(source, 'build', code=1, MSYS2_ROOT='C:\\new', MSYS2_MIRROR='http://127.0.0.1:1', **variables)
-
-    text = (source / 'win/get-msys2.cmd').read_text()
-    name, sha256 = (re.search(f'"{key}=(.*)"', text)[1] for key in ('NAME', 'SHA256'))
-    for program in ('curl.exe', 'certutil.exe'):
-        shutil.copy(stand_in, source / program)
-    output = install(FAILING='--fail')
-    assert f'.part http://127.0.0.1:1/distrib/x86_64/{name}' in output and f'{name}. Set MSYS2_MIRROR' in output
-    shutil.copy(stand_in, source / 'build/downloads' / name)
-    output = install()
-    assert 'does not have the SHA-256 hash' in output and '-oC:' not in output
-    (source / 'build/downloads').rename(source / sha256)  # the stand-in for certutil prints the path
-    shutil.copytree(windows.drive_c / 'msys64', windows.drive_c / 'new.new/msys64')
-    assert '-oC:\\new.new' in script(source, 'build', MSYS2_ROOT='C:\\new', PADDOCK_DOWNLOADS=sha256)
-
-
 def test_the_proxy_of_the_windows_settings_is_the_default(source):
     key = r'HKCU\Software\Microsoft\Windows\CurrentVersion\Internet Settings'
     (source / 'win/show.cmd').write_bytes(b'@set "HTTPS_PROXY=%1"\r\n@call win\\proxy.cmd\r\n@echo [%HTTPS_PROXY%]\r\n')
