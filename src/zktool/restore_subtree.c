@@ -145,6 +145,9 @@ static int put_back(const zk_tool_t *tool, const zk_tool_subtree_t *words, const
     } else {
         show(tool, &put, !words->dry_run && plat_input_is_terminal());
         show_kept(tool, &put, words->if_kept);
+        if (put.missing > 0)
+            fputs("The versions of the created znodes begin at 0. After the restore, restart every application that\n"
+                  "caches this subtree, such as each Kafka broker, even if it looks healthy.\n", tool->out);
         if (!words->dry_run && !words->yes && !plat_input_is_terminal()) {
             fputs("nothing is written without --yes\n", tool->err);
             code = ZK_TOOL_FAILED;

@@ -59,6 +59,7 @@ def test_each_kind_of_deletion_is_undone_among_other_writes(build, server, undel
     assert 'create /app/a/2' in undelete(server, '--dry-run') and not app.exists('/app')
     said = undelete(server)
     assert 'Deleted: 6 znodes' in said and 'warning' not in said
+    assert 'begin at 0' in said and 'restart every application' in said
     assert tree(server) == before
 
 
