@@ -12,6 +12,7 @@ from ensemble.steps import create, files_of, launch, stat_of
 from harness import web
 from harness.client import Client
 from harness.processes import run
+from harness.server import Server
 from harness.trees import same_tree
 from harness.waiting import wait_for
 
@@ -209,6 +210,19 @@ def test_a_restored_member_keeps_its_data_beside_an_ensemble_that_began_again(bu
         for sid in (1, 2):
             shutil.rmtree(files_of(ensemble[sid]))
         assert '/old' in same_tree(launch(ensemble, 1, 2).settle())
+
+
+def test_empty_members_do_not_replace_restored_data_of_the_root_znode(build, ours):
+    source = Server(ours).start()
+    Client(source).set('/', b'kept')
+    source.stop()
+    ensemble = launch(steps.patient([ours] * 3), 2, 3).settle()
+    restored = Path(source.home, 'restored')
+    run(build.tool, 'recover', '--to', restored, '--ids', '1,2,3', source.data_dir)
+    shutil.copytree(min(restored.rglob('version-2')).parent, ensemble[1].data_dir, dirs_exist_ok=True)
+    member = ensemble[1].launch()
+    wait_for(lambda: 'To keep this data' in member.log() or member.role(), 'the decision', ignore=OSError)
+    assert member.role() is None
 
 
 def test_a_restored_member_joins_an_ensemble_that_has_deleted_all_its_znodes(build, ensemble):
