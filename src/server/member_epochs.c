@@ -106,3 +106,14 @@ void zk_server_save_refusal(zk_server_t *server, int64_t epoch)
     apr_pool_destroy(scratch);
     zk_file_set_patience(patience);
 }
+
+void zk_server_save_no_vote(zk_server_t *server)
+{
+    zk_note_t note = {""};
+    apr_pool_t *scratch;
+
+    apr_pool_create_ex(&scratch, server->pool, zk_pool_abort, NULL);
+    if (zk_store_mark_no_vote(server->store, scratch, &note) != APR_SUCCESS)
+        zk_warn("Until this server has data, do not restart it while the leader is down: %s", note.text);
+    apr_pool_destroy(scratch);
+}

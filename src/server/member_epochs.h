@@ -18,4 +18,7 @@ void zk_server_record_standalone(zk_server_t *server, int64_t last_zxid);
 /* Carry out ZK_ACTION_SAVE_REFUSAL.  A failure is logged. */
 void zk_server_save_refusal(zk_server_t *server, int64_t epoch);
 
+/* Carry out ZK_ACTION_SAVE_NO_VOTE.  A failure is logged. */
+void zk_server_save_no_vote(zk_server_t *server);
+
 #endif

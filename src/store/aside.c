@@ -222,6 +222,11 @@ void zk_store_ignore_data(zk_store_t *store)
     atomic_store(&store->is_damaged, true);
 }
 
+apr_status_t zk_store_mark_no_vote(zk_store_t *store, apr_pool_t *scratch, zk_note_t *note)
+{
+    return zk_store_marker_set(store, ZK_STORE_NO_VOTE, scratch, note);
+}
+
 apr_status_t zk_store_may_vote(zk_store_t *store, bool *may_vote, apr_pool_t *scratch,
                                zk_note_t *note)
 {
@@ -242,7 +247,7 @@ apr_status_t zk_store_has_state(zk_store_t *store, apr_pool_t *scratch, zk_note_
 apr_status_t zk_store_set_aside(zk_store_t *store, int32_t *count, apr_pool_t *scratch,
                                 zk_note_t *note)
 {
-    apr_status_t rv = zk_store_marker_set(store, ZK_STORE_NO_VOTE, scratch, note);
+    apr_status_t rv = zk_store_mark_no_vote(store, scratch, note);
 
     *count = 0;
     if (rv == APR_SUCCESS)

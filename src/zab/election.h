@@ -105,6 +105,9 @@ bool zk_election_has_our_voters(const zk_election_t *election, int64_t sid);
  * quorum that it joins has one of them. */
 bool zk_election_could_secede(const zk_election_t *election, int64_t sid);
 
+/* Does server SID use a list with other voters, which it will not replace by ours? */
+bool zk_election_has_other_list(const zk_election_t *election, int64_t sid, int64_t mono_ms);
+
 /* Server SID has no running process: do not wait for its vote. */
 void zk_election_refused(zk_election_t *election, int64_t sid, int64_t mono_ms);
 

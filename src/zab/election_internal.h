@@ -86,9 +86,6 @@ void zk_election_note_response(zk_election_t *election, int64_t sid, int64_t mon
  * elect one of themselves? */
 bool zk_election_passes_over(const zk_election_t *election, int64_t candidate, int64_t mono_ms);
 
-/* Does server SID use a list with other voters, which it will not replace by ours? */
-bool zk_election_has_other_list(const zk_election_t *election, int64_t sid, int64_t mono_ms);
-
 /* Is our list the result of a reconfiguration?  A member that slept through it may know none of the others. */
 bool zk_election_is_reconfigured(const zk_election_t *election);
 

@@ -188,7 +188,7 @@ static void enter_role(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     zab->leader_sid = vote.leader;
     zk_heartbeat_begin(zab);
     if (zab->may_vote && !zab->options.is_observer && !zk_election_has_vote(zab->election))
-        zk_standing_without_vote(zab); /* others have data that counts for more */
+        zk_standing_without_vote(zab, outputs); /* others have data that counts for more */
     zk_info("%s - LEADER ELECTION TOOK - %" PRId64 " MS",
             zab->state == ZK_SERVER_LEADING     ? "LEADING"
             : zab->state == ZK_SERVER_FOLLOWING ? "FOLLOWING"

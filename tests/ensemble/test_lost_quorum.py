@@ -300,6 +300,26 @@ def test_a_leader_does_not_serve_an_unlisted_server_that_could_elect_another_one
     assert ensemble.roles() == {1: 'leader', 2: None}
 
 
+def test_new_servers_that_have_found_the_leader_never_form_an_empty_ensemble(build):
+    one, two, three = ensemble = Ensemble([build.server] * 3, cfg={'standaloneEnabled': 'false'})
+    one.members = [1]
+    Client(one.start()).create('/kept')
+    for member in two, three:
+        member.launch().wait_for_log('FOLLOWING')
+        member.stop()
+    one.stop()
+    offset = two.log_size()
+    three.launch()
+    two.launch()
+    wait_for(lambda: 'no state that counts' in two.log()[offset:] or two.role(), 'the decision', ignore=OSError)
+    assert two.role() is None
+    one.members = None
+    one.launch()
+    ensemble.settle()
+    ensemble.kill_all()
+    assert Client(start_again(ensemble, [2, 3])[2]).exists('/kept')
+
+
 def test_a_voter_is_served_whatever_its_static_list_adds(build):
     ensemble = Ensemble([build.server] * 7)
     for sid in 2, 3:

@@ -118,6 +118,7 @@ static void end_first(sim_t *sim, sim_disk_t *disk, const sim_disk_op_t *op)
         return;
     if (op->kind == SIM_DISK_SAVE_EPOCH) {
         *(op->is_current ? &disk->current_epoch : &disk->accepted_epoch) = op->epoch;
+        disk->has_no_vote &= !op->is_current;
         disk->has_epochs = true;
     } else if (op->kind == SIM_DISK_TRUNCATE && keep > 0 && disk->snapshots[0].zxid <= op->zxid) {
         /* it removes snapshots first, and was interrupted after that */
@@ -389,7 +390,7 @@ void sim_disk_empty(sim_disk_t *disk)
     disk->accepted_epoch = disk->current_epoch = 0;
     disk->restored_epoch = disk->refused_epoch = 0;
     disk->has_epochs = false;
-    disk->lost = false; /* the new disk has no record of it */
+    disk->lost = disk->has_no_vote = false; /* the new disk has no record of it */
     disk->emptied = true;
 }
 

@@ -231,8 +231,8 @@ void sim_ensemble_join(sim_t *sim, sim_server_t *server, sim_recovery_t recovery
     settle_epochs(sim, server, &stored);
     stored.accepted_epoch = server->disk.accepted_epoch;
     stored.current_epoch = server->disk.current_epoch;
-    stored.may_vote = !server->disk.lost || ZK_MUTATION(damaged_server_votes);
-    stored.damaged_zxid = server->disk.lost_zxid;
+    stored.may_vote = !(server->disk.lost || server->disk.has_no_vote) || ZK_MUTATION(damaged_server_votes);
+    stored.damaged_zxid = server->disk.lost ? server->disk.lost_zxid : 0;
     zk_replica_join(server->replica, &stored, sim_clock_wall_ms(&server->clock, sim->now_us),
                     sim_clock_mono_ms(&server->clock, sim->now_us), &server->actions);
     sim_server_carry_out(sim, server);
@@ -520,6 +520,9 @@ void sim_ensemble_carry_out(sim_t *sim, sim_server_t *server, zk_action_t *actio
         if (!sim->has_two_histories)
             sim_fail(sim, "server %" PRId64 " takes the history of the ensemble for another one", server->sid);
         server->disk.refused_epoch = action->epoch;
+        break;
+    case ZK_ACTION_SAVE_NO_VOTE:
+        server->disk.has_no_vote = true;
         break;
     case ZK_ACTION_CONNECT_LEADER:
         server->dials_for_observers = action->for_observers;

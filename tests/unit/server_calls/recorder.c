@@ -275,6 +275,12 @@ void zk_peers_listen_for_observers(zk_peers_t *peers)
     (void)peers;
 }
 
+void zk_server_save_no_vote(zk_server_t *server)
+{
+    (void)server;
+    zk_buffer_printf(&lines, "save_no_vote\n");
+}
+
 void zk_server_save_refusal(zk_server_t *server, int64_t epoch)
 {
     zk_buffer_printf(&lines, "save_refusal %d\n", (int)epoch);

@@ -113,6 +113,7 @@ static void actions_for_other_servers_are_carried_out(void)
         {.type = ZK_ACTION_UNLISTEN},
         {.type = ZK_ACTION_USE_SERVERS},
         {.type = ZK_ACTION_SAVE_REFUSAL, .epoch = 7},
+        {.type = ZK_ACTION_SAVE_NO_VOTE},
         {.type = ZK_ACTION_CONNECT_LEADER, .sid = 3},
         {.type = ZK_ACTION_LISTEN, .for_observers = true},
         {.type = ZK_ACTION_CONNECT_LEADER, .sid = 2, .for_observers = true},
@@ -124,7 +125,7 @@ static void actions_for_other_servers_are_carried_out(void)
     recorder_carry_out(items, COUNT(items), "votepacket");
     CU_ASSERT_STRING_EQUAL(recorder_take(),
                            "peers_notify 2 'vote'\npeers_listen\npeers_unlisten\nuse_servers\n"
-                           "save_refusal 7\npeers_connect 3\n"
+                           "save_refusal 7\nsave_no_vote\npeers_connect 3\n"
                            "peers_listen for observers\npeers_connect 2 for observers\n"
                            "peers_send 8 'packet'\npeers_send 8 'pac'\npeers_await_drained 8\n"
                            "peers_close 8\n");

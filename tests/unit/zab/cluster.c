@@ -370,7 +370,8 @@ static void carry_one(int64_t sid, const zk_zab_output_t *output)
     case ZK_ZAB_SERVERS:
         carry_servers(server);
         break;
-    case ZK_ZAB_SAVE_REFUSAL: /* tests/sim keeps it over restarts */
+    case ZK_ZAB_SAVE_NO_VOTE:
+    case ZK_ZAB_SAVE_REFUSAL: /* tests/sim keeps both over restarts */
         break;
     case ZK_ZAB_CONFIRMED:
         server->confirmed = output->zxid;
