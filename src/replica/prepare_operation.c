@@ -137,11 +137,11 @@ static zk_code_t check_memory(zk_replica_t *replica, zk_str_t path, size_t bytes
 {
     int64_t max = replica->options.limits.tree_bytes;
 
-    if (max <= 0 || zk_tree_has_room(replica->tree, max, bytes)) {
+    if (max <= 0 || zk_tree_has_room(replica->tree, max)) {
         replica->quota_reserve_used = 0;
         return ZK_CODE_OK;
     }
-    if ((bytes == 0 && zk_tree_has_room(replica->tree, max + max / 16, 0)) ||
+    if ((bytes == 0 && zk_tree_has_room(replica->tree, max + max / 16)) ||
         takes_quota_reserve(replica, path, bytes, acl))
         return ZK_CODE_OK;
     replica->stats.tree_full_refusals++;

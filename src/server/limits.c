@@ -110,9 +110,10 @@ zk_replica_limits_t zk_limits_of_replica(const zk_config_t *config, int32_t memb
 }
 
 /* Warn of a tree that nears its bound or has reached it: at once, and again from time to time. */
-static void warn_of_tree(zk_server_t *server, int64_t bytes)
+static void warn_of_tree(zk_server_t *server)
 {
     int64_t max = tree_bytes_max(server->config);
+    int64_t bytes = zk_tree_counted_bytes(zk_replica_tree(server->replica), max);
     int64_t refusals = zk_replica_stats(server->replica)->tree_full_refusals;
     int level = bytes >= max || refusals > server->limits.refusals ? 2 : bytes >= max / 100 * WARNING_PERCENT;
 
@@ -137,7 +138,7 @@ void zk_limits_follow(zk_server_t *server)
     zk_replica_limits_t limits;
     int64_t buffers;
 
-    warn_of_tree(server, tree.used_bytes);
+    warn_of_tree(server);
     zk_budget_set_tree((tree.used_bytes + tree.idle_bytes + images + watches) / MIB * MIB);
     buffers = zk_budget_bytes(ZK_BUDGET_CONNECTIONS);
     if (buffers == server->limits.buffers_bytes && members == server->limits.members)

@@ -368,6 +368,23 @@ void zk_body_free(zk_cells_t *cells, zk_body_t *body)
     free_shell(cells, body);
 }
 
+/* Move the piece of SIZE bytes whose address is stored at AT. */
+static void move_piece(zk_cells_t *cells, uint8_t *at, size_t size)
+{
+    const void *piece = zk_cells_move(cells, piece_at(at), size);
+
+    memcpy(at, &piece, sizeof(piece));
+}
+
+zk_body_t *zk_body_move(zk_cells_t *cells, zk_body_t *body)
+{
+    if ((body->parts & ZK_BODY_DATA_APART) != 0)
+        move_piece(cells, data_at(body), zk_str_size(zk_body_data(body)));
+    if ((body->parts & ZK_BODY_CHANGE_APART) != 0)
+        move_piece(cells, body->birth, CHANGE_APART_BYTES);
+    return zk_cells_move(cells, body, size_of(body));
+}
+
 int64_t zk_body_memory(const zk_body_t *body)
 {
     int64_t bytes = zk_cells_bytes_of(size_of(body));

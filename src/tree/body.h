@@ -64,6 +64,9 @@ zk_body_t *zk_body_create(zk_cells_t *cells, zk_str_t name, zk_str_t data, uint3
                           const zk_stat_persisted_t *stat);
 void zk_body_free(zk_cells_t *cells, zk_body_t *body);
 
+/* Pass BODY and its pieces to zk_cells_move.  Returns its address. */
+zk_body_t *zk_body_move(zk_cells_t *cells, zk_body_t *body);
+
 /* The memory of BODY and of its pieces. */
 int64_t zk_body_memory(const zk_body_t *body);
 

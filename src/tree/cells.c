@@ -1,14 +1,15 @@
 /* cells.c -- allocates small pieces of memory in size classes.  See cells.h.
  *
  * Invariants
- *   1. A page is in its class's list of partial pages exactly while it has room, in the spare list, discarded, or
- *      after `fresh`.
- *   2. live + free + never used cells of a page are its capacity; a page with live 0 is spare or discarded.
+ *   1. A page is in its class's list of partial pages exactly while it has room, in the spare list, discarded,
+ *      after `fresh`, or retired.
+ *   2. live + free + never used cells of a page are its capacity; a page with live 0 is spare, discarded or retired.
  *
  * Under the address sanitizer free cells are poisoned, and a live one is accessible for the
  * requested number of bytes. */
 #include "tree/cells.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/plat_allocator.h"
@@ -31,6 +32,11 @@ struct zk_cell_page {
     uint16_t used; /* cells used at least once since the page got its class */
     uint16_t capacity;
     _Alignas(8) uint8_t bytes[]; /* also where the fields above have 20 bytes */
+};
+
+struct zk_cell_block {
+    void *memory;
+    uint32_t pages;
 };
 
 static unsigned class_of(size_t size)
@@ -82,6 +88,30 @@ static void add_block(zk_cells_t *cells)
     cells->pages_count += count;
     cells->fresh = (uint8_t *)at;
     cells->fresh_count = count;
+}
+
+static void free_block(zk_cell_block_t block)
+{
+    ZK_UNPOISON(block.memory, (block.pages + 1) * PAGE_BYTES);
+    zk_free(block.memory);
+}
+
+/* Orders two blocks by address.  They are equal if the first begins within the second. */
+static int compare_blocks(const void *first, const void *second)
+{
+    const zk_cell_block_t *a = first, *b = second;
+
+    if ((uintptr_t)a->memory < (uintptr_t)b->memory)
+        return -1;
+    return (uintptr_t)a->memory - (uintptr_t)b->memory >= (b->pages + 1) * PAGE_BYTES;
+}
+
+static bool is_retired(const zk_cells_t *cells, zk_cell_page_t *page)
+{
+    const zk_cell_block_t key = {page, 0};
+
+    return cells->retired_count > 0 &&
+           bsearch(&key, cells->retired, cells->retired_count, sizeof(key), compare_blocks) != NULL;
 }
 
 /* A page without a class. */
@@ -210,6 +240,14 @@ void zk_cells_free(zk_cells_t *cells, void *piece, size_t size)
     cells->cells_bytes -= ((int64_t)class_number + 1) * 8;
     page = page_of(piece);
     ZK_ASSERT(page->class_number == class_number && page->live > 0);
+    if (is_retired(cells, page)) {
+        ZK_POISON(piece, ((size_t)class_number + 1) * 8);
+        if (--page->live == 0) {
+            cells->retired_live_pages--;
+            plat_allocator_discard(page, PAGE_BYTES);
+        }
+        return;
+    }
     if (page->live == page->capacity)
         push(&cells->partial[class_number], page);
     ZK_UNPOISON(piece, sizeof(page->free));
@@ -222,22 +260,94 @@ void zk_cells_free(zk_cells_t *cells, void *piece, size_t size)
     close_page(cells, page);
 }
 
-int64_t zk_cells_pages_bytes(const zk_cells_t *cells, int64_t *spare_bytes)
+/* ---- compaction ---- */
+
+static uint32_t count_empty_pages(const zk_cells_t *cells)
 {
-    *spare_bytes = ((int64_t)cells->spare_count + cells->discarded_count) * (int64_t)PAGE_BYTES;
-    return (int64_t)(cells->pages_count - cells->fresh_count) * (int64_t)PAGE_BYTES;
+    return cells->spare_count + cells->discarded_count + cells->fresh_count;
+}
+
+int64_t zk_cells_idle_bytes(const zk_cells_t *cells)
+{
+    uint32_t reserve = count_empty_pages(cells);
+
+    if (reserve > 0 && reserve > pages_of_block(cells->blocks_count - 1))
+        reserve = pages_of_block(cells->blocks_count - 1);
+    return ((int64_t)cells->pages_count + cells->retired_pages - reserve) * (int64_t)PAGE_BYTES - cells->cells_bytes;
+}
+
+void *zk_cells_move(zk_cells_t *cells, void *piece, size_t size)
+{
+    zk_cell_page_t *page = page_of(piece);
+    void *moved;
+
+    if (size > ZK_CELL_BYTES_MAX)
+        return piece;
+    if (cells->retired_count > 0 ? !is_retired(cells, page)
+                                 : page->live == page->capacity || page == cells->partial[page->class_number])
+        return piece;
+    moved = memcpy(zk_cells_alloc(cells, size), piece, size);
+    zk_cells_free(cells, piece, size);
+    return moved;
+}
+
+/* Take the retired pages out of LIST, and return their number. */
+static uint32_t take_out_retired(const zk_cells_t *cells, zk_cell_page_t **list)
+{
+    uint32_t count = 0;
+
+    for (zk_cell_page_t *page = *list; page != NULL; page = page->next)
+        if (is_retired(cells, page)) {
+            take_out(list, page);
+            count++;
+        }
+    return count;
+}
+
+void zk_cells_retire(zk_cells_t *cells)
+{
+    const uint32_t empty = count_empty_pages(cells);
+    uint32_t kept = 0;
+
+    ZK_ASSERT(cells->retired == NULL);
+    while (cells->blocks_count > 0 && cells->retired_pages + pages_of_block(cells->blocks_count - 1) <= empty) {
+        uint32_t last = --cells->blocks_count;
+
+        cells->retired = zk_realloc(cells->retired, ((size_t)cells->retired_count + 1) * sizeof(*cells->retired));
+        cells->retired[cells->retired_count++] = (zk_cell_block_t){cells->blocks[last], pages_of_block(last)};
+        cells->retired_pages += pages_of_block(last);
+    }
+    if (cells->retired == NULL)
+        return;
+    qsort(cells->retired, cells->retired_count, sizeof(*cells->retired), compare_blocks);
+    for (unsigned i = 0; i < ZK_CELL_CLASSES; i++)
+        (void)take_out_retired(cells, &cells->partial[i]);
+    for (uint32_t i = 0; i < cells->discarded_count; i++)
+        if (!is_retired(cells, cells->discarded[i]))
+            cells->discarded[kept++] = cells->discarded[i];
+    cells->discarded_count = kept;
+    cells->spare_count -= take_out_retired(cells, &cells->spare);
+    cells->fresh_count = 0; /* those were in the last block */
+    cells->pages_count -= cells->retired_pages;
+    cells->retired_live_pages = cells->retired_pages - (empty - count_empty_pages(cells));
+}
+
+void zk_cells_free_retired(zk_cells_t *cells)
+{
+    ZK_ASSERT(cells->retired_live_pages == 0);
+    while (cells->retired_count > 0)
+        free_block(cells->retired[--cells->retired_count]);
+    zk_free(cells->retired);
+    cells->retired = NULL;
+    cells->retired_pages = 0;
 }
 
 void zk_cells_clear(zk_cells_t *cells)
 {
-    uint32_t i;
-
-    for (i = 0; i < cells->blocks_count; i++) {
-        size_t pages = pages_of_block(i);
-
-        ZK_UNPOISON(cells->blocks[i], (pages + 1) * PAGE_BYTES);
-        zk_free(cells->blocks[i]);
-    }
+    cells->retired_live_pages = 0;
+    zk_cells_free_retired(cells);
+    for (uint32_t i = 0; i < cells->blocks_count; i++)
+        free_block((zk_cell_block_t){cells->blocks[i], pages_of_block(i)});
     zk_free(cells->blocks);
     zk_free(cells->discarded);
     memset(cells, 0, sizeof(*cells));

@@ -133,9 +133,13 @@ typedef struct zk_tree_memory {
 zk_tree_memory_t zk_tree_memory(const zk_tree_t *tree);
 /* The part of `used_bytes` that is ZNODE's: all but its ACL, which it shares. */
 int64_t zk_znode_memory(const zk_znode_t *znode);
-/* Do they use less than BYTES_MAX?  The idle memory that a name and data of SIZE bytes cannot have counts too, as far
- * as it is above an eighth of BYTES_MAX. */
-bool zk_tree_has_room(const zk_tree_t *tree, int64_t bytes_max, size_t size);
+/* The memory that counts toward the limit BYTES_MAX: all that is used, and what is idle above an eighth of it. */
+int64_t zk_tree_counted_bytes(const zk_tree_t *tree, int64_t bytes_max);
+bool zk_tree_has_room(const zk_tree_t *tree, int64_t bytes_max);
+/* Is a compaction running, or is so much memory idle that it could soon count toward BYTES_MAX? */
+bool zk_tree_needs_compaction(const zk_tree_t *tree, int64_t bytes_max);
+/* Take one step to free idle memory.  Like a change, it invalidates views of names and data. */
+void zk_tree_compact(zk_tree_t *tree);
 
 uint64_t zk_tree_digest(const zk_tree_t *tree);
 int64_t zk_tree_last_zxid(const zk_tree_t *tree);

@@ -49,6 +49,7 @@ typedef struct zk_znode_slab {
     zk_cells_t bodies;
     uint32_t used;       /* highest slot ever used, plus one; slot 0 counts */
     uint32_t free_first; /* chain of free slots */
+    uint32_t next_moved; /* the slot at which the compaction continues; 0: none runs */
     const zk_znode_t *highest; /* see sequence.h; may be NULL */
     int32_t highest_sequence;
 } zk_znode_slab_t;

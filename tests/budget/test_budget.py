@@ -11,7 +11,7 @@ from budget.limited import LARGE, assert_alive, assert_same_tree, changes, limit
 from harness import cleanup, web, wire as w
 from harness.client import Client
 from harness.server import SUPER_AUTH, Server
-from harness.waiting import PATIENCE
+from harness.waiting import PATIENCE, wait_for
 
 WRITES = 300  # of LARGE: more than the memory of a server
 UNREAD = 6  # answers of a megabyte: more than sockets hold
@@ -165,6 +165,16 @@ def test_a_full_tree_does_not_grow_and_can_be_made_smaller(ours):
         client.delete('/n%d' % number)
     client.create('/more', LARGE)
     assert_alive(ensemble)
+
+
+def test_large_values_can_use_the_memory_of_deleted_small_znodes(ours):
+    client = Client(Server(ours, {'treeMemoryLimitInMb': 8}).start())
+    client.do_all(w.CREATE, [w.create('/n%d' % n, bytes(400)) for n in range(17000)])
+    client.do_all(w.DELETE, [w.ustr('/n%d' % n) + w.i32(-1) for n in range(17000) if n % 30])
+    for number in range(14):
+        request = w.create('/large%d' % number, bytes(500000))
+        wait_for(lambda request=request: client.error(w.CREATE, request) == w.OK, 'room in the tree')
+    assert client.get('/n16980') == bytes(400)
 
 
 def test_snapshots_of_200_mb_are_not_restored(ours):
