@@ -1,23 +1,30 @@
 /* deletion.c -- finds the deletes that removed a subtree, and builds the subtree as it would be without them.
  *
  * Logs can only be read forward.  The search begins at the newest snapshot, and goes back twice as far each time that
- * the deletion may have begun earlier.  It therefore reads the archive only if it must. */
+ * it finds only the work of applications, or a deletion that may have begun earlier.  Its cost therefore depends on the
+ * age of the deletion.  No rule for choosing a deletion may need older transactions. */
 #include "history/deletion.h"
 
 #include <stdlib.h>
+
+#include <apr_lib.h>
 
 #include "history/subtree.h"
 #include "tree/path.h"
 #include "wire/opcode.h"
 
+enum { RANK_CONSUMER, RANK_ROUTINE, RANK_MISTAKE };
+
 typedef struct found_run {
     zk_delete_run_t deletes;
     int64_t young;       /* deleted znodes that were created during the run */
-    int64_t size_before; /* persistent znodes of the tree */
+    int64_t top_czxid, top_ctime_ms;
     int64_t known_ms;    /* the time from which all transactions before the run were read; 0: from the first one */
     bool has_created;    /* its session, earlier */
     bool removes_old;    /* a znode that had existed for longer than a pause */
+    bool removes_named;  /* a znode without a sequence number */
     bool removes_top;
+    bool is_closed;      /* by a create of its session */
     bool is_chosen;
 } found_run_t;
 
@@ -36,9 +43,12 @@ typedef struct deletion_search {
     zk_past_t *past;
     zk_map64_t sessions;      /* id -> deleter_t */
     apr_array_header_t *runs; /* of found_run_t * */
+    apr_array_header_t *free; /* of found_run_t *, for reuse */
+    int merged_count;         /* of `runs` after the last merge */
     found_run_t *next;        /* the run of that next delete */
     int64_t known_ms;         /* as in found_run_t; -1: the time of the next transaction */
     int64_t top_zxid;         /* of the last delete of `path`, which no run continues */
+    int64_t gap_zxid;         /* after which the first gap in the logs begins; INT64_MAX without one */
 } deletion_search_t;
 
 /* ---- runs ---- */
@@ -62,24 +72,72 @@ static bool is_consumer(const found_run_t *run)
     return !run->removes_top && run->young > 0 && 2 * run->young >= run->deletes.count;
 }
 
-/* How likely RUN is the mistake that is to be undone.  Applications delete the short-lived znodes that they create. */
+/* How likely RUN is the mistake that is to be undone.  Applications delete short-lived znodes: their own, and the
+ * sequential items of a queue. */
 static int rank_of(const found_run_t *run)
 {
     if (is_consumer(run))
-        return 0;
-    return run->has_created && !run->removes_old && !run->removes_top ? 1 : 2;
+        return RANK_CONSUMER;
+    if (run->removes_old || run->removes_top)
+        return RANK_MISTAKE;
+    return run->removes_named && !run->has_created ? RANK_MISTAKE : RANK_ROUTINE;
+}
+
+static bool has_sequence_number(zk_str_t path)
+{
+    enum { SEQUENCE_DIGITS = 10 };
+    size_t start = zk_str_size(path);
+
+    while (start > 0 && apr_isdigit(path.data[start - 1]))
+        start--;
+    return zk_str_size(path) - start >= SEQUENCE_DIGITS;
+}
+
+static int compare_ends(const void *left, const void *right)
+{
+    const found_run_t *const *a = left, *const *b = right;
+
+    return ((*a)->deletes.last_zxid > (*b)->deletes.last_zxid) - ((*a)->deletes.last_zxid < (*b)->deletes.last_zxid);
+}
+
+/* An application can begin a run with each delete.  Of a series of such runs, only the last one can be chosen, so keep
+ * only the sum of the others. */
+static void merge_routine_runs(deletion_search_t *search)
+{
+    found_run_t **runs = (void *)search->runs->elts;
+    int kept = 0, series = 0;
+
+    qsort(runs, (size_t)search->runs->nelts, sizeof(*runs), compare_ends);
+    for (int i = 0; i < search->runs->nelts; i++) {
+        found_run_t *run = runs[i];
+        const bool is_routine = run->is_closed && run->has_created && rank_of(run) == RANK_ROUTINE;
+
+        series = is_routine && run != search->next ? series + 1 : 0;
+        if (series > 2) {
+            kept--;
+            add_run(&runs[kept - 1]->deletes, &runs[kept]->deletes);
+            APR_ARRAY_PUSH(search->free, found_run_t *) = runs[kept];
+        }
+        runs[kept++] = run;
+    }
+    search->merged_count = search->runs->nelts = kept;
 }
 
 static found_run_t *run_for(deletion_search_t *search, deleter_t *deleter, const zk_txn_header_t *header)
 {
-    const zk_tree_t *tree = search->past->tree;
-    found_run_t *run = deleter->run;
+    found_run_t *run = deleter->run, **reused;
+    zk_stat_persisted_t top;
 
     if (run != NULL && run->deletes.last_zxid > search->top_zxid &&
         header->time - run->deletes.last_ms < ZK_DELETION_PAUSE_MS)
         return run;
-    deleter->run = run = apr_palloc(search->pool, sizeof(*run));
-    *run = (found_run_t){.size_before = zk_tree_count(tree) - zk_tree_ephemerals_count(tree),
+    if (search->runs->nelts > 2 * search->merged_count)
+        merge_routine_runs(search);
+    reused = apr_array_pop(search->free);
+    deleter->run = run = reused != NULL ? *reused : apr_palloc(search->pool, sizeof(*run));
+    zk_znode_stat_persisted(zk_tree_find(search->past->tree, search->path), &top);
+    *run = (found_run_t){.top_czxid = top.czxid,
+                         .top_ctime_ms = top.ctime,
                          .known_ms = search->known_ms,
                          .has_created = deleter->has_created};
     APR_ARRAY_PUSH(search->runs, found_run_t *) = run;
@@ -104,6 +162,8 @@ static void take_change(void *baton, const zk_change_t *change)
         zk_map64_set(&search->sessions, (uint64_t)header->client_id, deleter);
     }
     if (is_create) {
+        if (deleter->run != NULL)
+            deleter->run->is_closed = true;
         *deleter = (deleter_t){.has_created = true};
         return;
     }
@@ -113,6 +173,7 @@ static void take_change(void *baton, const zk_change_t *change)
     zk_znode_stat_persisted(change->before, &stat);
     run->young += stat.czxid > run->deletes.first_zxid;
     run->removes_old |= stat.ctime <= header->time - ZK_DELETION_PAUSE_MS;
+    run->removes_named |= !has_sequence_number(change->path);
     run->removes_top = zk_str_equal(change->path, search->path);
     if (run->removes_top)
         search->top_zxid = header->zxid;
@@ -170,7 +231,10 @@ static apr_status_t collect_runs(deletion_search_t *search, int64_t first, int64
 
     apr_pool_clear(search->pool);
     search->runs = apr_array_make(search->pool, 16, sizeof(found_run_t *));
+    search->free = apr_array_make(search->pool, 16, sizeof(found_run_t *));
+    search->merged_count = 0;
     search->next = NULL;
+    search->gap_zxid = INT64_MAX;
     search->top_zxid = 0;
     for (int64_t i = first; i < count && rv != APR_SUCCESS; i++) {
         if (i < 0)
@@ -182,6 +246,8 @@ static apr_status_t collect_runs(deletion_search_t *search, int64_t first, int64
         search->sessions = ZK_MAP64_INIT;
         search->known_ms = zk_tree_find(search->past->tree, search->path) == NULL || i < 0 ? 0 : -1;
         rv = read_logs(search, note);
+        if (rv != APR_SUCCESS && reached < 0)
+            search->gap_zxid = search->past->zxid;
         reached = search->past->zxid;
         zk_past_close(search->past);
         zk_map64_free(&search->sessions);
@@ -190,13 +256,6 @@ static apr_status_t collect_runs(deletion_search_t *search, int64_t first, int64
 }
 
 /* ---- choosing ---- */
-
-static int compare_ends(const void *left, const void *right)
-{
-    const found_run_t *const *a = left, *const *b = right;
-
-    return ((*a)->deletes.last_zxid > (*b)->deletes.last_zxid) - ((*a)->deletes.last_zxid < (*b)->deletes.last_zxid);
-}
 
 /* Choose RUNS[LAST] and the runs that lead up to it.  Returns the one that began first. */
 static const found_run_t *choose_from(found_run_t *const *runs, int count, int last)
@@ -214,24 +273,27 @@ static const found_run_t *choose_from(found_run_t *const *runs, int count, int l
     return first;
 }
 
-/* Choose the runs of the deletion.  Returns the one that began first, or NULL. */
-static const found_run_t *choose(const deletion_search_t *search)
+/* Choose the runs of the deletion.  True if older logs are not needed. */
+static bool choose(zk_deletion_t *deletion, const deletion_search_t *search)
 {
     found_run_t **runs = (void *)search->runs->elts;
     const int count = search->runs->nelts;
-    int last = -1, top = -1;
-    int64_t regrown = 0;
+    const found_run_t *first;
+    int last = -1;
 
+    *deletion = (zk_deletion_t){.runs = NULL};
     qsort(runs, (size_t)count, sizeof(*runs), compare_ends);
-    for (int i = 0; i < count; i++) {
+    for (int i = 0; i < count; i++)
         if (search->wants_next ? runs[i] == search->next : last < 0 || rank_of(runs[i]) >= rank_of(runs[last]))
             last = i;
-        regrown = runs[i]->removes_top ? 0 : runs[i]->size_before > regrown ? runs[i]->size_before : regrown;
-        top = runs[i]->removes_top ? i : top;
-    }
-    if (!search->wants_next && top >= 0 && choose_from(runs, count, top)->size_before > regrown)
-        last = top;
-    return last >= 0 ? choose_from(runs, count, last) : NULL;
+    if (last < 0)
+        return search->wants_next;
+    first = choose_from(runs, count, last);
+    deletion->may_begin_earlier = first->deletes.first_ms - first->known_ms < ZK_DELETION_PAUSE_MS;
+    deletion->top_czxid = runs[last]->removes_top ? 0 : first->top_czxid;
+    deletion->top_ctime_ms = first->top_ctime_ms;
+    return (search->wants_next || rank_of(runs[last]) == RANK_MISTAKE) &&
+           (!deletion->may_begin_earlier || first->deletes.first_zxid > search->gap_zxid);
 }
 
 static void summarize(zk_deletion_t *deletion, const deletion_search_t *search, apr_pool_t *pool)
@@ -251,7 +313,6 @@ static apr_status_t find(zk_deletion_t *deletion, deletion_search_t *search, apr
 {
     const zk_history_t *history = search->history;
     const int64_t oldest = zk_history_has_beginning(history) ? -1 : 0;
-    const found_run_t *first = NULL;
     apr_status_t rv = APR_SUCCESS;
     bool is_final = false;
     int64_t count = 0;
@@ -263,10 +324,7 @@ static apr_status_t find(zk_deletion_t *deletion, deletion_search_t *search, apr
     for (int64_t back = 1; !is_final && !search->is_abandoned; back *= 2) {
         is_final = count - back <= oldest;
         rv = collect_runs(search, is_final ? oldest : count - back, count, note);
-        first = choose(search);
-        deletion->may_begin_earlier =
-            first != NULL && first->deletes.first_ms - first->known_ms < ZK_DELETION_PAUSE_MS;
-        is_final |= rv == APR_SUCCESS && !deletion->may_begin_earlier && (search->wants_next || search->top_zxid > 0);
+        is_final |= choose(deletion, search) && rv == APR_SUCCESS;
     }
     summarize(deletion, search, pool);
     apr_pool_destroy(search->pool);
@@ -356,8 +414,8 @@ apr_status_t zk_deletion_undo(zk_past_t **past, const zk_history_t *history, con
     (*past)->skips = is_undone;
     (*past)->skips_baton = &undoing;
     rv = zk_past_replay(*past, history, deletion->whole.last_zxid, pool, note);
-    if (rv == APR_SUCCESS && deletion->later.count > 0) /* a later gap in the logs must not prevent the restore */
-        (void)zk_past_replay(*past, history, deletion->later.last_zxid, pool, &(zk_note_t){""});
+    if (rv == APR_SUCCESS) /* a later gap in the logs must not prevent the restore */
+        (void)zk_past_replay(*past, history, INT64_MAX, pool, &(zk_note_t){""});
     zk_map64_free(&undoing.restored);
     (*past)->skips = NULL;
     (*past)->skips_baton = NULL;

@@ -24,11 +24,12 @@ typedef struct zk_deletion {
     zk_delete_run_t whole;
     apr_array_header_t *runs;       /* of zk_delete_run_t */
     zk_delete_run_t earlier, later; /* the sums of the other deletes that were read */
+    int64_t top_czxid, top_ctime_ms; /* the creation of PATH; the zxid is 0 if the deletion removed PATH */
     bool may_begin_earlier;         /* the files lack the transactions just before it */
 } zk_deletion_t;
 
-/* Find the most recent deletion at or below PATH, up to the zxid UNTIL.  One that removed PATH itself takes precedence
- * until the subtree has grown to its former size.  ZK_E_NOT_FOUND if there is none.  DELETION lives in POOL. */
+/* Find the most recent deletion at or below PATH, up to the zxid UNTIL.  The runs of applications count only if the
+ * history has no others.  ZK_E_NOT_FOUND if there is none.  DELETION lives in POOL. */
 apr_status_t zk_deletion_find(zk_deletion_t *deletion, const zk_history_t *history, zk_str_t path, int64_t until,
                               apr_pool_t *pool, zk_note_t *note);
 

@@ -78,19 +78,22 @@ static void print_deleters(const zk_tool_t *tool, const zk_history_t *history, c
     zk_cli_put_buffer(tool->out, &text);
 }
 
-static void describe(const zk_tool_t *tool, const zk_history_t *history, const zk_deletion_t *deletion)
+static void describe(const zk_tool_t *tool, const zk_history_t *history, const zk_deletion_t *deletion,
+                     const char *path)
 {
     print_deletes(tool->out, "Deleted", &deletion->whole);
     print_deleters(tool, history, deletion->runs);
-    if (deletion->earlier.count > 0) {
+    if (deletion->earlier.count > 0)
         print_deletes(tool->out, "Earlier deletes, which stay", &deletion->earlier);
-        fprintf(tool->out, "  To undo the previous deletion, repeat this command with --until 0x%" PRIx64 ".\n",
-                (uint64_t)deletion->whole.first_zxid - 1);
-    }
     if (deletion->later.count > 0) {
         print_deletes(tool->out, "Later deletes, which stay", &deletion->later);
         fputs("  'zktool history' lists them. To undo one, pass its path to this command.\n", tool->out);
     }
+    fprintf(tool->out, "To search for an earlier deletion, repeat this command with --until 0x%" PRIx64 ".\n",
+            (uint64_t)deletion->whole.first_zxid - 1);
+    if (deletion->top_czxid > 0)
+        fprintf(tool->out, "'%s' was created at %s. If it was deleted before that, use --until 0x%" PRIx64 ".\n", path,
+                zk_cli_time(deletion->top_ctime_ms, ZK_TIME_SECONDS).text, (uint64_t)deletion->top_czxid);
     fflush(tool->out);
     if (deletion->may_begin_earlier)
         fprintf(tool->err, "warning: the files lack the minute before this deletion, so it may have begun earlier%s\n",
@@ -129,7 +132,7 @@ int zk_tool_undelete(zk_tool_t *tool, const zk_arguments_t *arguments)
     zk_tool_progress_clear(&progress);
     if (rv != APR_SUCCESS)
         return zk_tool_fail(tool, "undelete", zk_tool_add_rest(history, rv, tool->pool, &note), &note);
-    describe(tool, history, &deletion);
+    describe(tool, history, &deletion, words.path);
     words.if_kept = apr_psprintf(tool->pool, "to overwrite them, use 'zktool restore-subtree --at 0x%"
                                  APR_UINT64_T_HEX_FMT "'", (apr_uint64_t)deletion.whole.first_zxid - 1);
     return zk_tool_put_back(tool, &words, past);
