@@ -10,6 +10,7 @@
 #include "base/plat.h"
 #include "base/utf8.h"
 #include "base/value.h"
+#include "cli/prompt.h"
 #include "config/config.h"
 
 #define DIGEST "digest "
@@ -79,16 +80,15 @@ static size_t read_piped_line(char *line, size_t size, apr_pool_t *pool)
 
 static apr_status_t read_input(const char **text, apr_pool_t *pool, zk_note_t *note)
 {
+    const char *typed = zk_prompt_secret("Credential as user:password (not shown as you type): ", pool);
     char *line = apr_palloc(pool, INPUT_BYTES_MAX + 2);
-    size_t length = 0;
+    size_t length = typed != NULL ? strlen(typed) : 0;
 
     if (!plat_input_is_terminal())
         length = read_piped_line(line, INPUT_BYTES_MAX + 1, pool);
-    else if (plat_input_read_secret(line, INPUT_BYTES_MAX + 2))
-        length = strlen(line);
     if (length > INPUT_BYTES_MAX)
         return zk_note(note, ZK_E_USAGE, "the line of standard input has more than %d bytes", INPUT_BYTES_MAX);
-    *text = line;
+    *text = typed != NULL ? typed : line;
     return decode(text, length, "-", pool, note);
 }
 

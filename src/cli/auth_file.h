@@ -7,7 +7,7 @@
  *   SCHEME TEXT        what one types after `addauth`, such as: digest bob:secret
  *   PASSWORD           of the user `super`; only as the first line
  *
- * The file "-" is one line of standard input. */
+ * The file "-" is one line of standard input; a terminal shows a prompt, and no echo. */
 #ifndef ZK_CLI_AUTH_FILE_H
 #define ZK_CLI_AUTH_FILE_H
 

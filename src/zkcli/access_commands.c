@@ -1,7 +1,9 @@
 /* access_commands.c -- runs addauth, getAcl, setAcl and whoami. */
 #include <stdlib.h>
+#include <stdatomic.h>
 #include <string.h>
 #include <apr_strings.h>
+#include <apr_thread_proc.h>
 #include <apr_tables.h>
 
 #include "cli/print.h"
@@ -123,17 +125,51 @@ int zk_cli_run_set_acl(zk_shell_t *shell, const zk_arguments_t *arguments)
     return zk_cli_finish(shell, code, path);
 }
 
+typedef struct password_prompt {
+    const char *user, *password;
+    apr_pool_t *pool; /* only for the thread that asks */
+    atomic_bool is_answered;
+} password_prompt_t;
+
+static void *APR_THREAD_FUNC ask_password(apr_thread_t *thread, void *baton)
+{
+    password_prompt_t *prompt = baton;
+
+    (void)thread;
+    prompt->password = zk_prompt_password(prompt->user, prompt->pool);
+    atomic_store(&prompt->is_answered, true);
+    return NULL;
+}
+
+/* Ask for the password of USER in another thread, so that the session stays alive.  Returns USER:PASSWORD or NULL. */
+static const char *ask_credential(zk_shell_t *shell, const char *user)
+{
+    enum { STEP_MS = 50 };
+    password_prompt_t prompt = {.user = user};
+    const char *credential = NULL;
+    apr_thread_t *thread;
+    apr_status_t ignored;
+
+    apr_pool_create_ex(&prompt.pool, NULL, zk_pool_abort, NULL);
+    if (apr_thread_create(&thread, NULL, ask_password, &prompt, shell->scratch) == APR_SUCCESS) {
+        while (!atomic_load(&prompt.is_answered) && zk_client_is_alive(shell->client))
+            zk_client_step(shell->client, STEP_MS);
+        apr_thread_join(&ignored, thread);
+    }
+    if (prompt.password != NULL)
+        credential = apr_pstrcat(shell->scratch, user, ":", prompt.password, NULL);
+    apr_pool_destroy(prompt.pool);
+    return credential;
+}
+
 /* At a terminal "digest NAME" is enough: NAME and the password that is typed now, without being shown. */
 static const char *complete_auth(zk_shell_t *shell, const char *scheme, const char *auth)
 {
-    const char *password;
-
     if (auth == NULL || !shell->is_terminal || strcmp(scheme, "digest") != 0 ||
         strchr(auth, ':') != NULL)
         return auth;
     zk_shell_flush(shell);
-    password = zk_prompt_password(auth, shell->scratch);
-    return password != NULL ? apr_pstrcat(shell->scratch, auth, ":", password, NULL) : NULL;
+    return ask_credential(shell, auth);
 }
 
 int zk_cli_run_add_auth(zk_shell_t *shell, const zk_arguments_t *arguments)

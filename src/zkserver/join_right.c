@@ -160,7 +160,8 @@ bool zk_join_get_right(zk_verbs_t *verbs, zk_remote_list_t *remote, const zk_joi
 
     if (zk_remote_list_may_change(remote))
         return true;
-    if (find_credential(verbs, &own, &note) != APR_SUCCESS) {
+    zk_remote_list_close(remote); /* the session would expire at the prompt */
+    if (find_credential(verbs, &own, &note) != APR_SUCCESS || zk_remote_list_open(remote, &note) != APR_SUCCESS) {
         fprintf(verbs->err, "%s\n", note.text);
         return false;
     }

@@ -30,6 +30,7 @@ static zk_code_t order_level(zk_operator_t *op, const zk_operator_plan_t *plan)
     zk_code_t code = op->is_earlier_release ? order_earlier_release(op, plan->log_level)
                                             : zk_operator_order(op, NULL, ZK_ORDER_SET_LOG_LEVEL, plan->log_level);
     const char *credential = op->credential, *other = NULL;
+    zk_note_t ignored;
 
     if (code != ZK_CODE_NO_AUTH || op->remote->credential != NULL)
         return code;
@@ -37,6 +38,8 @@ static zk_code_t order_level(zk_operator_t *op, const zk_operator_plan_t *plan)
         credential = zk_credential_ask(op->verbs, "Password of the ensemble's superuser", &other);
     if (credential == NULL)
         return code;
+    if (zk_remote_list_open(op->remote, &ignored) != APR_SUCCESS) /* the server has closed a connection that was idle */
+        return ZK_CODE_CONNECTION_LOSS;
     zk_remote_list_authenticate(op->remote, credential);
     code = zk_operator_order(op, NULL, ZK_ORDER_SET_LOG_LEVEL, plan->log_level);
     if (code != ZK_CODE_NO_AUTH || other == NULL)

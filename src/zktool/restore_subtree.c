@@ -127,8 +127,27 @@ static void step(void *client)
     zk_client_step(client, STEP_MS);
 }
 
-static int put_back(const zk_tool_t *tool, const zk_tool_subtree_t *words, const zk_past_t *past,
-                    zk_client_t *client)
+/* Compare PUT with the ensemble, or if IS_WRITE, write it.  Each has its own session, because one would expire while
+ * the operator thinks.  Returns an exit code. */
+static int run_session(const zk_tool_t *tool, const zk_tool_subtree_t *words, zk_subtree_t *put, bool is_write)
+{
+    zk_client_t *client = NULL;
+    zk_note_t note = {""};
+    int code = ZK_TOOL_OK;
+
+    if (zk_connector_open(&client, &words->connector, words->into, tool->pool, &note) != APR_SUCCESS)
+        return zk_tool_report(tool, &note);
+    put->session = (zk_subtree_session_t){submit, step, client};
+    if (is_write)
+        code = write_all(tool, put);
+    else if (zk_subtree_compare(put, put->session, &note) != APR_SUCCESS)
+        code = zk_tool_report(tool, &note);
+    zk_client_close(client);
+    zk_client_destroy(client);
+    return code;
+}
+
+int zk_tool_put_back(const zk_tool_t *tool, const zk_tool_subtree_t *words, const zk_past_t *past)
 {
     zk_note_t note = {""};
     zk_subtree_t put;
@@ -136,9 +155,10 @@ static int put_back(const zk_tool_t *tool, const zk_tool_subtree_t *words, const
     apr_status_t rv = zk_subtree_list(&put, past->tree, zk_str(words->path), &note);
 
     put.keeps_present = words->if_kept != NULL;
-    if (rv != APR_SUCCESS ||
-        zk_subtree_compare(&put, (zk_subtree_session_t){submit, step, client}, &note) != APR_SUCCESS) {
+    if (rv != APR_SUCCESS) {
         code = zk_tool_report(tool, &note);
+    } else if (run_session(tool, words, &put, false) != ZK_TOOL_OK) {
+        code = ZK_TOOL_FAILED;
     } else if (put.missing + put.other_data + put.other_acl + put.raised == 0) {
         fprintf(tool->out, "'%s' %s\n", words->path, put.kept > 0 ? "lacks no znode" : "is as it was");
         show_kept(tool, &put, words->if_kept);
@@ -153,38 +173,19 @@ static int put_back(const zk_tool_t *tool, const zk_tool_subtree_t *words, const
             code = ZK_TOOL_FAILED;
         } else if (words->yes ||
                    (!words->dry_run && zk_prompt_confirm(apr_psprintf(tool->pool, "Write this to %s?", words->into)))) {
-            code = write_all(tool, &put);
+            code = run_session(tool, words, &put, true);
         }
     }
     zk_subtree_free(&put);
     return code;
 }
 
-int zk_tool_put_back(const zk_tool_t *tool, const zk_tool_subtree_t *words, const zk_past_t *past)
-{
-    zk_buffer_t complaints = ZK_BUFFER_INIT;
-    zk_connector_t connector = {0};
-    zk_client_t *client = NULL;
-    zk_note_t note = {""};
-    bool is_prepared = zk_connector_prepare(&connector, &words->connection, &complaints, tool->pool, &note);
-    int code = ZK_TOOL_FAILED;
-
-    zk_cli_put_buffer(tool->err, &complaints);
-    if (strchr(words->into, '/') != NULL && strcmp(strchr(words->into, '/'), "/") != 0) {
-        fputs("--into takes servers, without a path after them\n", tool->err);
-        return code;
-    }
-    if (!is_prepared || zk_connector_open(&client, &connector, words->into, tool->pool, &note) != APR_SUCCESS)
-        return zk_tool_report(tool, &note);
-    code = put_back(tool, words, past, client);
-    zk_client_close(client);
-    zk_client_destroy(client);
-    return code;
-}
-
 int zk_tool_read_subtree(zk_tool_subtree_t *words, zk_tool_t *tool, const zk_arguments_t *arguments, const char *path)
 {
+    zk_buffer_t complaints = ZK_BUFFER_INIT;
     zk_note_t note = {""};
+    const char *chroot;
+    bool is_prepared;
 
     *words = (zk_tool_subtree_t){.path = path,
                                  .into = zk_arguments_value(arguments, "--into"),
@@ -193,7 +194,15 @@ int zk_tool_read_subtree(zk_tool_subtree_t *words, zk_tool_t *tool, const zk_arg
                                  .connection = zk_connect_options_of(arguments)};
     if (words->dry_run && words->yes)
         return zk_tool_refuse(tool, arguments, "--dry-run and --yes exclude each other");
-    return zk_tool_take_path(&words->path, tool->pool, &note) == APR_SUCCESS ? ZK_TOOL_OK : zk_tool_report(tool, &note);
+    chroot = words->into != NULL ? strchr(words->into, '/') : NULL;
+    if (chroot != NULL && strcmp(chroot, "/") != 0) {
+        fputs("--into takes servers, without a path after them\n", tool->err);
+        return ZK_TOOL_FAILED;
+    }
+    is_prepared = zk_tool_take_path(&words->path, tool->pool, &note) == APR_SUCCESS &&
+                  zk_connector_prepare(&words->connector, &words->connection, &complaints, tool->pool, &note);
+    zk_cli_put_buffer(tool->err, &complaints);
+    return is_prepared ? ZK_TOOL_OK : zk_tool_report(tool, &note);
 }
 
 int zk_tool_restore_subtree(zk_tool_t *tool, const zk_arguments_t *arguments)

@@ -12,9 +12,10 @@ typedef struct zk_tool_subtree {
     /* NULL, or what to say if existing znodes differ from the past; they are then left as they are. */
     const char *if_kept;
     zk_connect_options_t connection;
+    zk_connector_t connector;
 } zk_tool_subtree_t;
 
-/* Fill WORDS from ARGUMENTS and PATH.  Returns an exit code. */
+/* Fill WORDS from ARGUMENTS and PATH, and ask for any password.  Returns an exit code. */
 int zk_tool_read_subtree(zk_tool_subtree_t *words, zk_tool_t *tool, const zk_arguments_t *arguments, const char *path);
 
 /* Restore the subtree from PAST.  Returns an exit code. */

@@ -178,10 +178,6 @@ class Terminal:
         """Waits until the program reads single keys; wine does not hand on what is typed before."""
         self.wait_for(lambda: not termios.tcgetattr(self._master)[3] & termios.ICANON, 'a terminal that gives keys')
 
-    def wait_until_hidden(self):
-        """Waits until the program reads a secret; it discards what is typed before."""
-        self.wait_for(lambda: not termios.tcgetattr(self._master)[3] & termios.ECHO, 'a terminal without echo')
-
     def wait_for_output(self, text):
         """Waits for TEXT in the output after what the last call has found."""
         data = text.encode() if isinstance(text, str) else text

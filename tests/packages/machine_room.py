@@ -87,9 +87,6 @@ class MachineRoom:
             return terminal.ended or PROMPT.search(terminal.output[answered:])
 
         terminal, answered = Terminal(*self._shell(name, line)), 0
-        if '--auth -' in line:  # which has no prompt
-            terminal.wait_until_hidden()
-            terminal.type(password + '\n')
         while terminal.wait_for(is_waiting, 'the end of ' + line) and not terminal.ended:
             answered = len(terminal.output)
             terminal.type('yes\n' if terminal.output.endswith(b'(yes/no) ') else password + '\n')

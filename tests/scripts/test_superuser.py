@@ -1,6 +1,7 @@
 """Tests how `join` asks for the superuser's password, and who can read its hash."""
 
 import os
+import time
 
 import pytest
 
@@ -34,12 +35,13 @@ def one(home):
     return place
 
 
-def join_at_terminal(place, target, *answers):
+def join_at_terminal(place, target, *answers, pause_s=0):
     terminal = Terminal(place.home.program, 'join', target, '--address', '127.0.0.1', f'--port={place.port}',
                         f'--quorum-port={place.quorum}', f'--election-port={place.election}', place.config,
                         env=place.home.environment(ZKSERVER_AUTH=None))
     for prompt, answer in zip(('as you type): ', 'Password again: '), answers):
         terminal.wait_for_output(prompt)
+        time.sleep(pause_s)
         terminal.type(answer + '\n')
     return terminal.wait_for_exit()
 
@@ -48,6 +50,13 @@ def test_a_new_password_is_typed_twice_and_may_contain_a_colon(home, one):
     assert join_at_terminal(one, '--first', 'a:b', 'a:c') == 1 and b'superDigest' not in one.config.read_bytes()
     assert join_at_terminal(one, '--first', 'a:b', 'a:b') == 0 and digest('super:a:b').encode() in one.config.read_bytes()
     assert join_at_terminal(Place(home, 'two'), one.address, 'a:b') == 0
+
+
+def test_the_password_may_take_longer_than_a_session(home, one):
+    with one.config.open('a') as config:
+        config.write('tickTime=500\nmaxSessionTimeout=2000\n')
+    one.join('--first', ZKSERVER_AUTH='super:a')
+    assert join_at_terminal(Place(home, 'two'), one.address, 'a', pause_s=3) == 0
 
 
 def test_a_rerun_reports_that_it_ignores_another_password(one):
