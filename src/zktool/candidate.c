@@ -184,6 +184,11 @@ void zk_candidate_describe(zk_candidate_t *candidate, const zk_past_t *past, apr
         raise_to(&candidate->complete_ms, candidate->checkpoint.time_ms);
 }
 
+static bool is_data_dir(const zk_candidate_t *candidate)
+{
+    return candidate->is_usable && !candidate->is_archive && candidate->history->dirs_count > 0;
+}
+
 bool zk_candidate_is_better(const zk_candidate_t *a, const zk_candidate_t *b)
 {
     if (a->is_usable != b->is_usable)
@@ -196,6 +201,8 @@ bool zk_candidate_is_better(const zk_candidate_t *a, const zk_candidate_t *b)
         return b->has_bad_digest;
     if (a->last.zxid != b->last.zxid) /* the original, and a restored copy */
         return a->last.zxid < b->last.zxid;
+    if (is_data_dir(a) != is_data_dir(b)) /* its server can continue without a restore */
+        return is_data_dir(a);
     return a->complete_ms > b->complete_ms;
 }
 

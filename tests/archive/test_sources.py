@@ -40,6 +40,14 @@ def wait_for_checkpoint(directory):
     return moment
 
 
+def test_recover_prefers_a_data_directory_to_an_equal_archive(build, archive, tool):
+    server = archiving(build, archive)
+    Client(server).create('/kept')
+    wait_for_checkpoint(archive / 'standalone')
+    server.kill()
+    assert f'Using {server.data_dir}' in tool('recover', archive, server.data_dir)
+
+
 def test_restore_at_uses_the_most_complete_directory_and_fails_beyond_it(build, archive, tool):
     server = archiving(build, archive)
     Client(server).create('/early')
