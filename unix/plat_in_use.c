@@ -3,6 +3,8 @@
 
 #include <errno.h>
 
+#include "base/plat_owner.h"
+
 bool plat_status_is_in_use(apr_status_t rv)
 {
     (void)rv;
@@ -26,7 +28,11 @@ bool plat_file_is_in_use(const char *path)
 
 apr_status_t plat_file_open(apr_file_t **file, const char *path, apr_int32_t flags, apr_pool_t *pool)
 {
-    return apr_file_open(file, path, flags & ~PLAT_FOPEN_DENY_CHANGES, APR_FPROT_OS_DEFAULT, pool);
+    apr_status_t rv = apr_file_open(file, path, flags & ~PLAT_FOPEN_DENY_CHANGES, APR_FPROT_OS_DEFAULT, pool);
+
+    if (rv == APR_SUCCESS && (flags & APR_FOPEN_CREATE) != 0)
+        plat_owner_inherit(path, pool);
+    return rv;
 }
 
 apr_status_t plat_file_remove(const char *path, apr_pool_t *scratch)

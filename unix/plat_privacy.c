@@ -17,6 +17,7 @@
 #include <apr_strings.h>
 
 #include "base/plat_folder.h"
+#include "base/plat_owner.h"
 #include "base/plat_public.h"
 
 /* Who can read a source, besides its owner. */
@@ -128,6 +129,8 @@ apr_status_t plat_copy_create(apr_file_t **file, const char *path, apr_int32_t f
     if (rv == APR_SUCCESS && !is_public && (readers.group || readers.is_beside) &&
         apr_os_file_get(&descriptor, *file) == APR_SUCCESS)
         open_to(descriptor, &readers);
+    if (rv == APR_SUCCESS && !readers.is_beside)
+        plat_owner_inherit(path, pool);
     return rv;
 }
 

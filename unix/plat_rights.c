@@ -6,6 +6,8 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/plat_owner.h"
+
 bool plat_rights_are_ours(void)
 {
     return false;
@@ -48,7 +50,7 @@ apr_status_t plat_rights_close(const char *path, plat_rights_kind_t kind, bool i
 apr_status_t plat_rights_make_folder(const char *path, plat_rights_kind_t kind, apr_pool_t *scratch)
 {
     (void)kind;
-    return apr_dir_make_recursive(path, APR_FPROT_OS_DEFAULT, scratch);
+    return plat_owner_make_directories(path, scratch);
 }
 
 apr_status_t plat_rights_grant(const char *account, const char *path, plat_access_t access, bool is_deep,

@@ -17,6 +17,7 @@
 
 #include "base/file_in_use.h"
 #include "base/plat.h"
+#include "base/plat_owner.h"
 #include "base/value.h"
 #include "cli/prompt.h"
 #include "store/datadir.h"
@@ -119,6 +120,7 @@ int zk_verb_initialize(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
     zk_note_t note = {""};
     int64_t number;
 
+    plat_owner_enable();
     if (options.config_file != NULL && zk_arguments_has(words->given, "--config")) {
         fputs("--config and --configfile both name the configuration; give one of them\n", verbs->err);
         return ZK_VERB_FAILED;

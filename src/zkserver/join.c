@@ -18,6 +18,7 @@
 #include <apr_strings.h>
 
 #include "base/plat.h"
+#include "base/plat_owner.h"
 #include "base/plat_rights.h"
 #include "client/ask.h"
 #include "zkserver/files.h"
@@ -279,6 +280,7 @@ int zk_join(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instan
     zk_join_t join = {
         .verbs = verbs, .words = words, .plan = &own, .instance = instance, .pool = verbs->pool};
 
+    plat_owner_enable();
     if (plan->config_file != NULL)
         join.instance = zk_instance_find(words->config_dir, plan->config_file, verbs->pool);
     if (plan->service != NULL && zk_service_may_run(verbs, plan->service, join.instance) != ZK_VERB_OK)

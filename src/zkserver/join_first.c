@@ -82,8 +82,7 @@ bool zk_join_first(zk_join_t *join)
         zk_service_run(join->verbs, join->words, join->instance, zk_verb_check_restart,
                        zk_verb_check_restart) != ZK_VERB_OK)
         return false;
-    if (was_running && zk_service_run(join->verbs, join->words, join->instance, zk_verb_stop,
-                                      zk_service_stop) != ZK_VERB_OK)
+    if (was_running && !zk_join_control(join, zk_verb_stop, zk_service_stop))
         return false;
     if (zk_instance_holds_lock(join->data_dir, join->pool))
         return zk_join_refuse(join,

@@ -44,6 +44,9 @@ bool zk_join_install_service(const zk_join_t *join);
 /* Start this server, unless it runs; false where it fails, or the user is to start it. */
 bool zk_join_start(zk_join_t *join);
 
+/* Start or stop the server as the command RUN does: through its package's unit or its service, if it has one. */
+bool zk_join_control(const zk_join_t *join, zk_verb_fn_t *run, zk_verb_fn_t *of_service);
+
 /* Wait until this server serves, MS at most; false if it does not by then, or has ended. */
 bool zk_join_await(const zk_join_t *join, int64_t ms);
 

@@ -51,6 +51,15 @@ static void print_warnings(const zk_join_t *join)
     fflush(join->verbs->err);
 }
 
+bool zk_join_control(const zk_join_t *join, zk_verb_fn_t *run, zk_verb_fn_t *of_service)
+{
+    const plat_package_unit_t *unit =
+        join->plan->service == NULL ? zk_package_unit_of(join->words, join->instance) : NULL;
+
+    return (unit != NULL ? zk_package_unit_run(join->verbs, join->words, join->instance, unit, run)
+                         : zk_service_run(join->verbs, join->words, join->instance, run, of_service)) == ZK_VERB_OK;
+}
+
 bool zk_join_start(zk_join_t *join)
 {
     reload_instance(join);
@@ -60,8 +69,7 @@ bool zk_join_start(zk_join_t *join)
     if (!zk_join_install_service(join))
         return false;
     if (!join->plan->no_start)
-        return zk_service_run(join->verbs, join->words, join->instance, zk_verb_start,
-                              zk_service_start) == ZK_VERB_OK;
+        return zk_join_control(join, zk_verb_start, zk_service_start);
     join->pauses = true;
     zk_join_say(
         join, "start the server now, and run this command again: it gives the server its place in "

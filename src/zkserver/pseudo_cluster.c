@@ -13,6 +13,7 @@
 #include <apr_strings.h>
 
 #include "base/plat.h"
+#include "base/plat_owner.h"
 #include "base/plat_service.h"
 #include "base/value.h"
 #include "cli/nearest.h"
@@ -375,6 +376,7 @@ int zk_verb_cluster(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
     const char *applied = find_action(words->given->words[0], verbs->pool, &note);
     cluster_words_t cluster_words = {.what = NULL};
 
+    plat_owner_enable();
     (void)instance;
     if (applied == NULL || !take_words(&cluster_words, words->given, verbs->pool, &note))
         return zk_verb_refuse(verbs, words, "%s", note.text);

@@ -17,6 +17,7 @@
 #include "base/file_lock.h"
 #include "base/pasted.h"
 #include "base/plat.h"
+#include "base/plat_owner.h"
 #include "base/plat_public.h"
 #include "base/utf8.h"
 #include "base/value.h"
@@ -163,6 +164,7 @@ int zk_tool_add_user(zk_tool_t *tool, const zk_arguments_t *arguments)
     int32_t pasted = zk_pasted_in_name(user, strlen(user));
     zk_note_t note = {""};
 
+    plat_owner_enable();
     if (algorithm == NULL)
         algorithm = "SHA1";
     if (pasted != ZK_PASTED_NONE)

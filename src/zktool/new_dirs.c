@@ -12,6 +12,7 @@
 #include "base/file.h"
 #include "base/file_in_use.h"
 #include "base/plat.h"
+#include "base/plat_owner.h"
 #include "history/save.h"
 #include "store/datadir.h"
 #include "zktool/new_epoch.h"
@@ -68,11 +69,13 @@ apr_status_t zk_new_dirs_take(zk_new_dirs_t *dirs, zk_note_t *note)
     const char *const *names;
     apr_status_t rv = zk_dir_list(&names, dirs->to, pool, note);
 
+    plat_owner_enable();
     if (APR_STATUS_IS_ENOENT(rv) && dirs->dry_run)
         return has_parent(dirs->to, pool) ? APR_SUCCESS : zk_note(note, rv, "cannot create '%s'", dirs->to);
     if (APR_STATUS_IS_ENOENT(rv)) {
         rv = apr_dir_make(dirs->to, APR_FPROT_OS_DEFAULT, pool);
         dirs->made_dir = rv == APR_SUCCESS;
+        plat_owner_inherit(dirs->to, pool);
         return rv == APR_SUCCESS ? rv : zk_note(note, rv, "cannot create '%s'", dirs->to);
     }
     for (; *names != NULL; names++)
@@ -106,7 +109,7 @@ static apr_status_t write_text(const char *path, const char *text, apr_pool_t *p
 
 static apr_status_t make_dir(const char *dir, apr_pool_t *pool, zk_note_t *note)
 {
-    apr_status_t rv = apr_dir_make_recursive(dir, APR_FPROT_OS_DEFAULT, pool);
+    apr_status_t rv = plat_owner_make_directories(dir, pool);
 
     zk_dir_sync_parents(dir, pool);
     return rv == APR_SUCCESS ? rv : zk_note(note, rv, "cannot create '%s'", dir);

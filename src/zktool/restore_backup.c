@@ -6,6 +6,7 @@
 
 #include "base/dir_sync.h"
 #include "base/plat.h"
+#include "base/plat_owner.h"
 #include "history/save.h"
 #include "store/datadir.h"
 #include "store/snapshot_read.h"
@@ -97,7 +98,7 @@ static int restore(zk_tool_t *tool, const char *file, const char *dir, int64_t k
         return ZK_TOOL_OK;
     }
     epoch = zk_new_epoch_choose(tool, options.data_dir, last >> 32 > known_epoch ? last >> 32 : known_epoch);
-    rv = apr_dir_make_recursive(below, APR_FPROT_OS_DEFAULT, tool->pool);
+    rv = plat_owner_make_directories(below, tool->pool);
     plat_copy_restrict(below, file, tool->pool);
     zk_dir_sync_parents(below, tool->pool);
     if (rv != APR_SUCCESS)
@@ -120,6 +121,7 @@ int zk_tool_restore_backup(zk_tool_t *tool, const zk_arguments_t *arguments)
     int64_t known_epoch;
     int code = zk_new_epoch_parse(&known_epoch, tool, arguments);
 
+    plat_owner_enable();
     if (code != ZK_TOOL_OK)
         return code;
     if (zk_tool_is_dir(file, tool->pool) && zk_tool_is_file(dir, tool->pool))

@@ -8,6 +8,7 @@
 
 #include <apr_file_info.h>
 
+#include "base/plat_owner.h"
 #include "store/restore.h"
 
 /* As in check.c: the length of a record is limited only by the file. */
@@ -77,6 +78,7 @@ int zk_tool_restore_damaged(zk_tool_t *tool, const zk_arguments_t *arguments)
     int code = check_dirs(tool, arguments->words[0], logs);
     apr_pool_t *pool;
 
+    plat_owner_enable();
     if (code != ZK_TOOL_OK)
         return code;
     options.data_dir = zk_tool_data_dir(arguments->words[0], tool->pool);

@@ -74,10 +74,10 @@ class MachineRoom:
 
     def _shell(self, name, line):
         if name != 'admin':
-            return [*self.machines[name].shell(), 'set -eo pipefail; cd; ' + line]
+            return [*self.machines[name].shell(), 'set -eo pipefail; umask 077; cd; ' + line]
         if re.match(r'\w+(\(\) |=)', line):
             self._functions += line + '\n'
-        return ['unshare', '--mount', '--propagation', 'private', 'bash', '-c', f'set -eo pipefail; mount --bind {self._folder}/hosts '
+        return ['unshare', '--mount', '--propagation', 'private', 'bash', '-c', f'set -eo pipefail; umask 077; mount --bind {self._folder}/hosts '
                 f'/etc/hosts; cd {self.home}; export HOME={self.home} PATH={self._bin}; unset http_proxy\n{self._functions}{line}']
 
     def run(self, name, line, password=None, code=0):

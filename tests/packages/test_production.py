@@ -179,3 +179,4 @@ def test_joining_an_ensemble_works_as_typed(debs):
     printed = room.type(sections_of(Page('docs/systemd.md'))['Joining an ensemble'], SUPER)
     assert 'server 2 is a voter now' in printed and not re.search('warning|only clients of this machine', printed)
     assert room.run('admin', 'zkcli -q -server zk2:2181 get /kept').split() == ['value']
+    assert [room.run(name, 'systemctl is-active paddock').strip() for name in room.machines] == ['active'] * 2
