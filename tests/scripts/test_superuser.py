@@ -1,14 +1,13 @@
 """Tests how `join` asks for the superuser's password, and who can read its hash."""
 
 import os
-import time
 
 import pytest
 
 from harness.network import free_port
 from harness.screen import Terminal
 from harness.server import SUPER_DIGEST
-from harness.waiting import wait_for
+from harness.waiting import let_pass, wait_for
 from scripts.test_joining import PASSWORD, Place
 from security.test_digest_users import digest
 
@@ -41,7 +40,7 @@ def join_at_terminal(place, target, *answers, pause_s=0):
                         env=place.home.environment(ZKSERVER_AUTH=None))
     for prompt, answer in zip(('as you type): ', 'Password again: '), answers):
         terminal.wait_for_output(prompt)
-        time.sleep(pause_s)
+        let_pass(pause_s)
         terminal.type(answer + '\n')
     return terminal.wait_for_exit()
 

@@ -1,7 +1,5 @@
 """Tests that a person may take longer than a session's timeout to answer a prompt."""
 
-import time
-
 import pytest
 
 from harness import wire as w
@@ -9,6 +7,7 @@ from harness.client import Client
 from harness.processes import environment
 from harness.screen import Terminal
 from harness.server import SUPER_AUTH, Server
+from harness.waiting import let_pass
 
 SESSION_S = 2
 SHORT_SESSIONS = {'tickTime': 200, 'maxSessionTimeout': SESSION_S * 1000}
@@ -17,7 +16,7 @@ SHORT_SESSIONS = {'tickTime': 200, 'maxSessionTimeout': SESSION_S * 1000}
 def answer_slowly(terminal, prompt, answer):
     """Types ANSWER when a session that was silent since PROMPT has expired."""
     terminal.wait_for_output(prompt)
-    time.sleep(SESSION_S + 0.5)
+    let_pass(SESSION_S + 0.5)
     terminal.type(answer + '\n')
 
 
