@@ -82,19 +82,30 @@ static X509 *find_issuer(const zk_tls_content_t *content, X509 *issued)
 }
 
 /* The certificates above OWN, whatever their order in the file.  Free the list with sk_X509_free. */
-static STACK_OF(X509) * find_chain(int64_t *expires, const zk_tls_content_t *content, X509 *own)
+static STACK_OF(X509) * find_chain(const zk_tls_content_t *content, X509 *own)
 {
     X509 *next = own;
     STACK_OF(X509) *chain = sk_X509_new_null();
 
-    expire_first(expires, own);
     while (sk_X509_num(chain) < sk_X509_num(content->certificates) &&
            X509_check_issued(next, next) != X509_V_OK &&
-           (next = find_issuer(content, next)) != NULL) {
+           (next = find_issuer(content, next)) != NULL)
         sk_X509_push(chain, next);
-        expire_first(expires, next);
-    }
     return chain;
+}
+
+/* The earliest expiry of OWN and its issuers in CHAIN, up to the first trusted issuer. */
+static int64_t find_expiry(const SSL_CTX *context, const X509 *own, const STACK_OF(X509) * chain)
+{
+    const X509 *anchor = NULL;
+    int64_t expires = 0;
+
+    expire_first(&expires, own);
+    for (int i = 0; anchor == NULL && i < sk_X509_num(chain); i++) {
+        anchor = zk_tls_trust_anchor(context, sk_X509_value(chain, i));
+        expire_first(&expires, anchor != NULL ? anchor : sk_X509_value(chain, i));
+    }
+    return expires;
 }
 
 static apr_status_t use_chain(SSL_CTX *context, X509 *own, EVP_PKEY *key, STACK_OF(X509) * chain,
@@ -140,7 +151,8 @@ static apr_status_t use_key(SSL_CTX *context, int64_t *expires, const zk_tls_con
                          "remove the others",
                          prefix, path, content->keys_count,
                          zk_tls_name_text(X509_get_subject_name(own), warnings->pool));
-    chain = find_chain(expires, content, own);
+    chain = find_chain(content, own);
+    *expires = find_expiry(context, own, chain);
     rv = use_chain(context, own, key, chain, settings, note);
     sk_X509_free(chain);
     return rv;

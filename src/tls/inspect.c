@@ -51,13 +51,16 @@ static void describe_own(zk_tls_report_t *report, SSL_CTX *context)
 {
     X509 *own = SSL_CTX_get0_certificate(context);
     STACK_OF(X509) *chain = NULL;
+    const X509 *anchor = NULL;
 
     if (own == NULL)
         return;
     describe(report->own, own);
     SSL_CTX_get0_chain_certs(context, &chain);
-    for (int i = 0; i < sk_X509_num(chain); i++)
-        describe(report->own, sk_X509_value(chain, i));
+    for (int i = 0; anchor == NULL && i < sk_X509_num(chain); i++) {
+        anchor = zk_tls_trust_anchor(context, sk_X509_value(chain, i));
+        describe(report->own, anchor != NULL ? anchor : sk_X509_value(chain, i));
+    }
     report->server_refusal = refusal(context, "ssl_server");
     report->client_refusal = refusal(context, "ssl_client");
 }

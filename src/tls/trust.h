@@ -14,6 +14,10 @@
 apr_status_t zk_tls_trust_load(SSL_CTX *context, const zk_tls_settings_t *settings,
                                apr_array_header_t *warnings, zk_note_t *note);
 
+/* NULL unless CONTEXT trusts a certificate with the name and key of ISSUER, which may be a cross-signed copy.
+ * Otherwise the copy that expires last.  A verification stops there, so the certificates above it do not matter. */
+const X509 *zk_tls_trust_anchor(const SSL_CTX *context, const X509 *issuer);
+
 /* X509_verify_cert for CHECK, which has the store of CONTEXT, with the strength of keys that CONTEXT asks for. */
 bool zk_tls_trust_verify(const SSL_CTX *context, X509_STORE_CTX *check);
 
