@@ -7,9 +7,9 @@
 #include "admin/http_inquiry.h"
 #include "base/plat.h"
 #include "server/backup.h"
+#include "server/readiness.h"
 #include "server/restore.h"
 #include "server/server_internal.h"
-#include "zab/disk_watch.h"
 
 enum {
     /* The main loop sleeps for a second at most, and answers large requests within another. */
@@ -68,15 +68,17 @@ static bool describe_readiness(zk_inquiry_t *inquiry, const zk_admin_facts_t *fa
                                zk_buffer_t *out)
 {
     ready_inquiry_t *ready = (ready_inquiry_t *)inquiry;
-    bool is_ready = facts->is_serving && !facts->is_read_only && !zk_replica_is_drained(facts->replica);
+    zk_buffer_t srvr = ZK_BUFFER_INIT;
     char text[ZK_MANAGER_TEXT_BYTES];
+    bool is_ready;
 
-    if (zk_zab_is_in_doubt(zk_replica_zab(facts->replica), facts->mono_ms) || facts->is_log_lost)
-        is_ready = false;
-    if (facts->is_log_stalled || zk_disk_watch_health(zk_replica_zab(facts->replica)) == ZK_DISK_HEALTH_HUNG)
-        is_ready = false;
+    (void)facts;
+    zk_source_print_srvr(ready->server->source, &srvr);
+    zk_buffer_append(&srvr, "", 1);
+    is_ready = zk_readiness_problem((const char *)zk_buffer_bytes(&srvr)) == NULL;
+    zk_buffer_free(&srvr);
     zk_source_describe(ready->server->source, text, sizeof(text));
-    if (zk_restore_is_freezing(ready->server)) {
+    if (zk_restore_is_freezing(ready->server)) { /* the client port does not respond to `srvr` then */
         is_ready = false;
         snprintf(text, sizeof(text), "restoring a snapshot");
     }

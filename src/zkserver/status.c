@@ -23,6 +23,7 @@
 #include "base/value.h"
 #include "config/config.h"
 #include "config/ports_file.h"
+#include "server/readiness.h"
 #include "server/status_file.h"
 #include "transport/resolver.h"
 #include "transport/wait.h"
@@ -539,7 +540,7 @@ static int probe(zk_verbs_t *verbs, const zk_instance_t *instance, bool must_ser
     response_t response;
     const status_search_t quiet = {NULL, NULL};
     zk_note_t note = {""};
-    const char *mode;
+    const char *mode, *problem;
     port_t port;
     char *reply;
 
@@ -559,17 +560,12 @@ static int probe(zk_verbs_t *verbs, const zk_instance_t *instance, bool must_ser
         return finish_probe(verbs, what, true, &port, "responding to TLS handshakes");
     if (reply == NULL)
         return finish_probe(verbs, what, false, NULL, note.text);
-    if (must_serve && strstr(reply, "\n" ZK_SRVR_LOG_LOST) != NULL)
-        return finish_probe(verbs, what, false, NULL, "it " ZK_HEALTH_LOG_LOST);
-    if (must_serve && strstr(reply, "\nDrained: ") != NULL)
-        return finish_probe(verbs, what, false, NULL, "drained");
-    if (must_serve && strstr(reply, "\nLease: none") != NULL)
-        return finish_probe(verbs, what, false, NULL, "without a lease");
-    if (must_serve && strstr(reply, "\nDisk: hangs") != NULL)
-        return finish_probe(verbs, what, false, NULL, "its disk hangs");
+    problem = must_serve ? zk_readiness_problem(reply) : NULL;
     if (!must_serve && strstr(reply, ZK_HEALTH_REFUSAL_KEY) != NULL)
         return finish_probe(verbs, what, true, &port, "refusing its leader, but answering");
     mode = mode_line(reply, instance, &note);
+    if (problem != NULL)
+        return finish_probe(verbs, what, false, NULL, mode != NULL ? problem : note.text);
     if (mode != NULL)
         return finish_probe(verbs, what, true, &port, mode + strlen("Mode: "));
     if (!must_serve && strstr(reply, "not currently serving requests") != NULL)

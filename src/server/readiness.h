@@ -1,0 +1,11 @@
+/* readiness.h -- decides whether a server is ready, for both /readyz and `zkserver ready`.
+ *
+ * The input is the response to `srvr`, because the command must also work without an HTTP port, and with a server of an
+ * earlier release. */
+#ifndef ZK_SERVER_READINESS_H
+#define ZK_SERVER_READINESS_H
+
+/* Why the server that responded with SRVR should get no clients; NULL if it is ready. */
+const char *zk_readiness_problem(const char *srvr);
+
+#endif
