@@ -1,7 +1,7 @@
 # alerts.yml -- alert rules for Prometheus; docs/monitoring.md explains how to use them.
 #
-# The labels `job` and `instance` come from the scrape configuration.  Adapt the numbers to what your servers show on a
-# good day.  `zkserver health` and the console report the condition of each rule too.
+# The labels `job` and `instance` come from the scrape configuration.  `zkserver health` and the console report the
+# condition of each rule too, with the same threshold.  The annotation `runbook` names a page of the manual.
 groups:
   - name: paddock
     rules:
@@ -11,24 +11,28 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} does not answer"
+          runbook: cannot-join.md
       - alert: NoLeader
         expr: sum by (job, namespace, service) (paddock_server_state{state=~"leader|standalone"}) < 1
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "Nobody leads the ensemble: clients cannot write"
+          runbook: cannot-join.md, or lost-quorum.md if a majority is permanently lost
       - alert: TwoLeaders
         expr: sum by (job, namespace, service) (paddock_server_state{state="leader"}) > 1
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "Two servers lead, and both may be accepting writes: see lost-quorum.md"
+          summary: "Two servers lead, and both may be accepting writes"
+          runbook: lost-quorum.md
       - alert: QuorumAtRisk
-        expr: paddock_quorum_at_risk == 1
+        expr: paddock_quorum_at_risk == 1 and synced_followers < quorum_size - 1
         for: 5m
         labels: {severity: critical}
         annotations:
           summary: "One more voter that fails stops the ensemble: bring the missing ones back"
+          runbook: cannot-join.md
       - alert: LearnerLags
         expr: paddock_learner_lag_seconds > 5
         for: 2m
@@ -40,8 +44,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has lost its leader several times within an hour"
+          runbook: troubleshooting.md
       - alert: SlowFsync
-        expr: histogram_quantile(0.99, rate(paddock_fsync_duration_seconds_bucket[10m])) > 0.1
+        expr: histogram_quantile(0.99, rate(paddock_fsync_duration_seconds_bucket[10m])) > 0.1 and
+          increase(paddock_fsync_duration_seconds_count[10m])
+          - ignoring (le) increase(paddock_fsync_duration_seconds_bucket{le="0.1"}[10m]) >= 10
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -52,19 +59,28 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Requests come to {{ $labels.instance }} faster than they are answered"
-      - alert: DiskFills
-        expr: disk_full_in_seconds >= 0 and disk_full_in_seconds < 7200
+      - alert: DiskSpaceLow
+        expr: paddock_disk_space_level >= 1
         for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is running out of space: its log says how to free some"
+          runbook: operations.md
+      - alert: DiskFills
+        expr: paddock_disk_space_level == 2
+        for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "The disk of {{ $labels.instance }} is full in {{ $value | humanizeDuration }}"
+          summary: "The disk of {{ $labels.instance }} is full or will be soon: `zkserver health` shows the time left"
+          runbook: operations.md
       - alert: LogLost
         expr: paddock_log_lost == 1
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has lost its log and accepts no writes: run zkcli backup before a restart"
+          runbook: operations.md
       - alert: ArchiveLags
-        expr: archive_lag_seconds > 300
+        expr: archive_lag_seconds > (paddock_archive_lag_limit_seconds > 0) or archive_failing_seconds > 0
         for: 1m
         labels: {severity: warning}
         annotations:
@@ -75,11 +91,13 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The znodes on {{ $labels.instance }} take over 80 % of their memory: delete some, or add memory"
+          runbook: full-tree.md
       - alert: TreeIsFull
         expr: increase(paddock_tree_full_refusals_total[5m]) > 0
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} refuses writes, because the znodes have no more memory"
+          runbook: full-tree.md
       - alert: SequenceNumbersRunOut
         expr: paddock_sequence_number_max > 0.75 * 2147483647
         labels: {severity: warning}
@@ -91,11 +109,12 @@ groups:
         annotations:
           summary: "Watches on {{ $labels.instance }} use over 80 % of their memory: find the client with zkcli sessions"
       - alert: CertificateExpires
-        expr: (paddock_certificate_expiry_timestamp_seconds > 0) - time() < 14 * 86400
+        expr: (paddock_certificate_expiry_timestamp_seconds > 0) - time() < 30 * 86400
         for: 1h
         labels: {severity: warning}
         annotations:
           summary: "The certificate of {{ $labels.key }} on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+          runbook: tls.md
       - alert: WrongPasswords
         expr: increase(paddock_wrong_passwords_total[10m]) > 10
         labels: {severity: warning}
@@ -106,8 +125,9 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The data of {{ $labels.instance }} differs from that of the others"
+          runbook: recovery.md
       - alert: FilesRunOut
-        expr: open_file_descriptor_count > 0.8 * max_file_descriptor_count
+        expr: open_file_descriptor_count > 0.8 * (paddock_open_files_limit > 0)
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -13,12 +13,13 @@
  *   2. Between steps every muted client is closed. */
 #include "replica/client_memory.h"
 
+#include "base/thresholds.h"
 #include "replica/log_messages.h"
 
 /* Output that a client may have beyond a limit, so that one with a few events does not suffer for the others. */
 enum { ALLOWANCE_BYTES = 8 * 1024 };
 
-enum { WARNING_PERCENT = 80, WARNING_INTERVAL_MS = 10 * 60 * 1000 };
+enum { WARNING_INTERVAL_MS = 10 * 60 * 1000 };
 
 void zk_client_memory_overflow(zk_replica_t *replica, zk_replica_client_t *client, size_t bytes)
 {
@@ -94,7 +95,7 @@ void zk_client_memory_enforce(zk_replica_t *replica)
     if (replica->output_overflows)
         disconnect_muted(replica);
     replica->watches_added = false;
-    if (limit > 0 && zk_watch_bytes(replica->watches) > limit / 100 * WARNING_PERCENT) {
+    if (zk_is_near_limit(zk_watch_bytes(replica->watches), limit)) {
         warn_of_watches(replica);
         limit_watches(replica, limit);
     }

@@ -16,9 +16,10 @@
 
 #include "base/log.h"
 #include "base/plat.h"
+#include "base/thresholds.h"
 #include "tls/inspect.h"
 
-enum { ITEMS_MAX = 4, LOOK_MS = 4000, EXPIRES_DAYS = 30, SETTING_BYTES = 80 };
+enum { ITEMS_MAX = 4, LOOK_MS = 4000, SETTING_BYTES = 80 };
 
 #define DAY_MS ((int64_t)24 * 3600 * 1000)
 
@@ -110,7 +111,7 @@ static void warn_of_end(item_t *item)
     apr_time_exp_t time;
     char text[40];
 
-    if (expires_ms == 0 || left_ms > EXPIRES_DAYS * DAY_MS || plat_monotonic_ms() < item->warn_ms)
+    if (expires_ms == 0 || !zk_is_near_expiry(left_ms / 1000) || plat_monotonic_ms() < item->warn_ms)
         return;
     item->warn_ms = plat_monotonic_ms() + DAY_MS;
     apr_time_exp_gmt(&time, apr_time_from_msec(expires_ms));

@@ -9,9 +9,8 @@
 #include "replica/survey_health.h"
 #include "server/certificates.h"
 #include "server/health_settings.h"
+#include "server/space.h"
 #include "server/trend.h"
-
-enum { ZK_HEALTH_FSYNC_SLOW_MS = 100 };
 
 /* The history for the conditions that alerts.yml evaluates over a range of time. */
 typedef struct zk_health_trends {
@@ -38,7 +37,8 @@ typedef struct zk_health_readings {
     bool is_disk_hung, lacks_files, is_detached, is_log_lost, has_saved_again;
     bool has_failed_reload, has_public_client_port;
     const char *unusable_setting; /* whose certificate or JAAS file is unusable; NULL: none */
-    int64_t disk_free_bytes, disk_full_in_ms, data_bytes, fsync_ms;
+    zk_space_level_t disk_space_level;
+    int64_t disk_free_bytes, disk_full_in_ms, fsync_ms;
     int64_t outstanding;
     bool is_tree_full, is_learner;
     int64_t tree_bytes, tree_bytes_max, watch_bytes_max, open_files, open_files_max;
@@ -51,6 +51,9 @@ typedef struct zk_health_readings {
     zk_str_t highest_sequence_path;
     const zk_replica_t *replica; /* for the members that are joining; may be NULL */
 } zk_health_readings_t;
+
+/* The lag of the archive above which a warning is due; 0: no limit. */
+int64_t zk_health_archive_lag_ms_max(const zk_config_t *config);
 
 /* Fill the measurements and the findings of ANSWER, with memory from POOL. */
 void zk_health_assess_server(zk_health_answer_t *answer, const zk_config_t *config,

@@ -11,6 +11,7 @@
 #include "base/log.h"
 #include "base/plat.h"
 #include "base/plat_allocator.h"
+#include "base/thresholds.h"
 #include "server/server_internal.h"
 #include "tree/walk.h"
 
@@ -21,7 +22,6 @@
 enum {
     /* A buffer doubles when it is full, so it may take twice its content. */
     GROWTH = 2,
-    WARNING_PERCENT = 80,
     WARNING_MS = 10 * 60 * 1000
 };
 
@@ -115,7 +115,7 @@ static void warn_of_tree(zk_server_t *server)
     int64_t max = tree_bytes_max(server->config);
     int64_t bytes = zk_tree_counted_bytes(zk_replica_tree(server->replica), max);
     int64_t refusals = zk_replica_stats(server->replica)->tree_full_refusals;
-    int level = bytes >= max || refusals > server->limits.refusals ? 2 : bytes >= max / 100 * WARNING_PERCENT;
+    int level = bytes >= max || refusals > server->limits.refusals ? 2 : zk_is_near_limit(bytes, max);
 
     server->limits.refusals = refusals;
     if (max <= 0 || level == 0 ||

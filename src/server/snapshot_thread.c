@@ -96,6 +96,7 @@ struct zk_snapshot_thread {
     atomic_bool has_waiting_write, is_check_queued, is_log_lost, has_saved_again;
     atomic_int looks; /* requested and not done */
     atomic_int loss;  /* a zk_files_loss_t */
+    atomic_int space_level; /* a zk_space_level_t */
     _Atomic(int64_t) free_bytes, full_in_ms;
 };
 
@@ -335,20 +336,49 @@ static void warn_of_space(zk_snapshot_thread_t *thread, const zk_space_t *space,
     zk_file_set_patience(patience);
 }
 
+/* The size of the next snapshot on the disk of SPACE.  A separate disk for logs stores no snapshots. */
+static int64_t need_bytes(const zk_snapshot_thread_t *thread, const zk_space_t *space, const snapshot_job_t *job)
+{
+    return space == &thread->spaces[0] ? job->size : 0;
+}
+
 /* Check the free space on the disk of DIR; before a warning, remove what retention no longer keeps. */
 static void look_and_warn(zk_snapshot_thread_t *thread, zk_space_t *space, const char *dir,
                           const snapshot_job_t *job)
 {
     look(space, dir);
-    if (!zk_space_is_news(space, plat_monotonic_ms(), job->size))
+    if (!zk_space_is_news(space, plat_monotonic_ms(), need_bytes(thread, space, job)))
         return;
     if (job->may_purge) {
         do_purge(thread, ZK_PURGE_LIGHT);
         look(space, dir);
-        if (!zk_space_is_short(space, job->size))
+        if (zk_space_level(space, need_bytes(thread, space, job)) == ZK_SPACE_OK)
             return;
     }
     warn_of_space(thread, space, dir);
+}
+
+/* The disk that fills first need not be the disk with less free space. */
+static void publish_space(zk_snapshot_thread_t *thread, const snapshot_job_t *job)
+{
+    int64_t free_bytes = -1, full_in_ms = -1;
+    zk_space_level_t worst = ZK_SPACE_OK;
+
+    for (const zk_space_t *space = thread->spaces; space < thread->spaces + 2; space++) {
+        zk_space_level_t level = zk_space_level(space, need_bytes(thread, space, job));
+
+        if (space->total_bytes <= 0)
+            continue;
+        if (free_bytes < 0 || space->free_bytes < free_bytes)
+            free_bytes = space->free_bytes;
+        if (space->full_in_ms >= 0 && (full_in_ms < 0 || space->full_in_ms < full_in_ms))
+            full_in_ms = space->full_in_ms;
+        if (level > worst)
+            worst = level;
+    }
+    atomic_store(&thread->space_level, (int)worst);
+    atomic_store(&thread->full_in_ms, full_in_ms);
+    atomic_store(&thread->free_bytes, free_bytes);
 }
 
 static void purge_for_space(zk_snapshot_thread_t *thread, zk_shortage_t shortage)
@@ -398,7 +428,6 @@ static void do_look(zk_snapshot_thread_t *thread, const snapshot_job_t *job)
 {
     const char *snapshot_dir = zk_store_snapshot_dir(thread->store);
     const char *log_dir = zk_store_log_dir(thread->store);
-    const zk_space_t *tight = &thread->spaces[0];
     apr_pool_t *scratch;
 
     check_files(thread);
@@ -413,11 +442,8 @@ static void do_look(zk_snapshot_thread_t *thread, const snapshot_job_t *job)
         look(&thread->spaces[1], log_dir);
         if (thread->spaces[1].free_bytes != thread->spaces[0].free_bytes)
             look_and_warn(thread, &thread->spaces[1], log_dir, job);
-        if (thread->spaces[1].free_bytes < tight->free_bytes)
-            tight = &thread->spaces[1];
     }
-    atomic_store(&thread->free_bytes, tight->free_bytes);
-    atomic_store(&thread->full_in_ms, tight->full_in_ms);
+    publish_space(thread, job);
     if (plat_monotonic_ms() - thread->touched_ms >= TOUCH_MS) {
         thread->touched_ms = plat_monotonic_ms();
         apr_pool_create_ex(&scratch, thread->pool, zk_pool_abort, NULL);
@@ -583,11 +609,11 @@ void zk_snapshot_thread_make_space(zk_snapshot_thread_t *thread)
         apr_sleep(1000);
 }
 
-void zk_snapshot_thread_space(zk_snapshot_thread_t *thread, int64_t *free_bytes,
-                              int64_t *full_in_ms)
+zk_space_level_t zk_snapshot_thread_space(zk_snapshot_thread_t *thread, int64_t *free_bytes, int64_t *full_in_ms)
 {
     *free_bytes = atomic_load(&thread->free_bytes);
     *full_in_ms = atomic_load(&thread->full_in_ms);
+    return (zk_space_level_t)atomic_load(&thread->space_level);
 }
 
 zk_files_loss_t zk_snapshot_thread_loss(zk_snapshot_thread_t *thread)

@@ -1,15 +1,19 @@
 /* space.c -- predicts from samples of the free space when a disk will be full, and decides when to
  * warn.
  *
- * Snapshots come in bursts, and a purge frees their space again, so the rate is that of the last
- * minutes and never of less than one.  A disk that fills within seconds is detected by its free
- * space, which must hold the next snapshot and the log allocated in advance.
+ * Free space is noisy: snapshots come in bursts, a purge frees their space again, and other programs share the disk.
+ * A forecast therefore needs sustained growth:
  *
- *   short of space: the next snapshot does not fit, or
- *                   less than a fifth is left and that is gone within a day, or
- *                   all of it is gone within ten minutes */
+ *   1. Only the highest free space of each period counts, which hides files that are deleted again.
+ *   2. The rate is the smallest loss between consecutive periods, which hides bursts.
+ *   3. A forecast reaches only REACH times as far ahead as the periods reach back.  The growth between two purges
+ *      therefore counts only if it is large compared with the free space.
+ *
+ * The length of a period doubles from one time scale to the next, so the same rule detects a disk that fills in minutes
+ * and one that fills in months.  A disk that fills within seconds is detected by its free space. */
 #include "server/space.h"
 
+#include <float.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -22,67 +26,89 @@
 
 enum {
     INODES_MIN = 16, /* for a snapshot, a log, the markers and their temporary files */
-    SAMPLE_MS = 10000,
-    RATE_MS_MIN = 60000,
-    SOON_MS = 600000,
+    FULL_BYTES = 4 * 1024 * 1024,
+    PERIOD_MS_MIN = 10000,
+    REACH = 3,
+    MINUTE_MS = 60000,
     HOUR_MS = 3600000,
-    DAY_MS = 86400000
+    WARNING_MS = 24 * HOUR_MS,
+    CRITICAL_MS = 2 * HOUR_MS
 };
 
-/* ---- rate ---- */
+/* ---- forecast ---- */
 
-static void keep_sample(zk_space_t *space, int64_t mono_ms)
+static void keep_sample(zk_space_history_t *history, int64_t period_ms, int64_t mono_ms, int64_t free_bytes)
 {
-    int32_t last = (space->samples_first + space->samples_count - 1) % ZK_SPACE_SAMPLES_MAX;
-    int32_t next;
-
-    if (space->samples_count > 0 && mono_ms - space->samples[last].mono_ms < SAMPLE_MS)
-        return;
-    if (space->samples_count == ZK_SPACE_SAMPLES_MAX) {
-        space->samples_first = (space->samples_first + 1) % ZK_SPACE_SAMPLES_MAX;
-        space->samples_count--;
+    if (history->count == 0 || mono_ms - history->periods[0].began_ms >= period_ms) {
+        memmove(history->periods + 1, history->periods, (ZK_SPACE_PERIODS - 1) * sizeof(history->periods[0]));
+        history->count += history->count < ZK_SPACE_PERIODS;
+        history->periods[0].began_ms = mono_ms;
+        history->periods[0].free_bytes_max = free_bytes;
+    } else if (free_bytes > history->periods[0].free_bytes_max) {
+        history->periods[0].free_bytes_max = free_bytes;
     }
-    next = (space->samples_first + space->samples_count) % ZK_SPACE_SAMPLES_MAX;
-    space->samples[next].mono_ms = mono_ms;
-    space->samples[next].free_bytes = space->free_bytes;
-    space->samples_count++;
+}
+
+/* Set the forecast of SPACE if HISTORY shows sustained growth. */
+static void forecast(zk_space_t *space, const zk_space_history_t *history)
+{
+    int64_t observed_ms = history->periods[0].began_ms - history->periods[ZK_SPACE_PERIODS - 1].began_ms;
+    double bytes_per_ms = DBL_MAX;
+
+    if (history->count < ZK_SPACE_PERIODS)
+        return;
+    for (int i = 1; i < ZK_SPACE_PERIODS; i++) {
+        double rate = (double)(history->periods[i].free_bytes_max - history->periods[i - 1].free_bytes_max) /
+                      (double)(history->periods[i - 1].began_ms - history->periods[i].began_ms);
+
+        if (rate < bytes_per_ms)
+            bytes_per_ms = rate;
+    }
+    if (bytes_per_ms <= 0 || (double)space->free_bytes > bytes_per_ms * (double)observed_ms * REACH)
+        return;
+    space->bytes_per_s = (int64_t)(bytes_per_ms * 1000);
+    space->full_in_ms = (int64_t)((double)space->free_bytes / bytes_per_ms);
 }
 
 void zk_space_look(zk_space_t *space, int64_t mono_ms, int64_t free_bytes, int64_t total_bytes)
 {
-    int64_t took_ms;
-    int64_t lost;
-
     space->free_bytes = free_bytes;
     space->total_bytes = total_bytes;
     space->bytes_per_s = 0;
     space->full_in_ms = -1;
-    keep_sample(space, mono_ms);
-    took_ms = mono_ms - space->samples[space->samples_first].mono_ms;
-    lost = space->samples[space->samples_first].free_bytes - free_bytes;
-    if (took_ms < RATE_MS_MIN || lost <= 0)
-        return;
-    space->bytes_per_s = lost * 1000 / took_ms;
-    space->full_in_ms = (int64_t)((double)free_bytes / (double)lost * (double)took_ms);
+    for (int scale = 0; scale < ZK_SPACE_SCALES; scale++) {
+        keep_sample(&space->scales[scale], (int64_t)PERIOD_MS_MIN << scale, mono_ms, free_bytes);
+        if (space->full_in_ms < 0)
+            forecast(space, &space->scales[scale]);
+    }
 }
 
 /* ---- when to warn ---- */
 
-bool zk_space_is_short(const zk_space_t *space, int64_t need_bytes)
+bool zk_space_is_full(int64_t free_bytes)
+{
+    return free_bytes >= 0 && free_bytes < FULL_BYTES;
+}
+
+bool zk_space_is_filling(int64_t full_in_ms)
+{
+    return full_in_ms >= 0 && full_in_ms < WARNING_MS;
+}
+
+zk_space_level_t zk_space_level(const zk_space_t *space, int64_t need_bytes)
 {
     if (space->total_bytes <= 0)
-        return false;
-    if (space->free_bytes < need_bytes + ZK_SPACE_LOG_BYTES)
-        return true;
-    if (space->full_in_ms < 0)
-        return false;
-    return space->full_in_ms < SOON_MS ||
-           (space->free_bytes < space->total_bytes / 5 && space->full_in_ms < DAY_MS);
+        return ZK_SPACE_OK;
+    if (zk_space_is_full(space->free_bytes))
+        return ZK_SPACE_CRITICAL;
+    if (zk_space_is_filling(space->full_in_ms))
+        return space->full_in_ms < CRITICAL_MS ? ZK_SPACE_CRITICAL : ZK_SPACE_WARNING;
+    return (space->free_bytes - ZK_SPACE_LOG_BYTES) / 2 < need_bytes ? ZK_SPACE_WARNING : ZK_SPACE_OK;
 }
 
 bool zk_space_is_news(zk_space_t *space, int64_t mono_ms, int64_t need_bytes)
 {
-    if (!zk_space_is_short(space, need_bytes)) {
+    if (zk_space_level(space, need_bytes) == ZK_SPACE_OK) {
         if (space->free_bytes > 2 * space->told_free_bytes)
             space->told_ms = 0;
         return false;
@@ -176,10 +202,10 @@ void zk_space_print_bytes(int64_t bytes, char *text, size_t size)
 
 static void print_span(int64_t ms, char *text, size_t size)
 {
-    if (ms < 2 * RATE_MS_MIN)
+    if (ms < 2 * MINUTE_MS)
         snprintf(text, size, "%" PRId64 " s", ms / 1000);
     else if (ms < 2 * (int64_t)HOUR_MS)
-        snprintf(text, size, "%" PRId64 " minutes", ms / RATE_MS_MIN);
+        snprintf(text, size, "%" PRId64 " minutes", ms / MINUTE_MS);
     else
         snprintf(text, size, "%" PRId64 " hours", ms / HOUR_MS);
 }

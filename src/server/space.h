@@ -10,22 +10,28 @@
 
 #include "store/shortage.h"
 
-/* One sample each ten seconds, for ten minutes. */
-enum { ZK_SPACE_SAMPLES_MAX = 61 };
+/* The history has this many consecutive periods at each time scale. */
+enum { ZK_SPACE_SCALES = 14, ZK_SPACE_PERIODS = 6 };
 
 /* In addition to the next snapshot a disk needs room for the log: this much is allocated in
  * advance. */
 #define ZK_SPACE_LOG_BYTES (INT64_C(64) * 1024 * 1024)
 
+/* The values are those of the metric paddock_disk_space_level. */
+typedef enum zk_space_level { ZK_SPACE_OK = 0, ZK_SPACE_WARNING = 1, ZK_SPACE_CRITICAL = 2 } zk_space_level_t;
+
+typedef struct zk_space_history {
+    struct {
+        int64_t began_ms, free_bytes_max;
+    } periods[ZK_SPACE_PERIODS]; /* the current one first */
+    int32_t count;
+} zk_space_history_t;
+
 typedef struct zk_space {
     int64_t free_bytes, total_bytes; /* of the last check */
-    int64_t bytes_per_s;             /* the rate at which it fills; 0: it does not, or is not known
-                                      * yet */
-    int64_t full_in_ms;              /* -1: it does not fill */
-    struct {
-        int64_t mono_ms, free_bytes;
-    } samples[ZK_SPACE_SAMPLES_MAX]; /* ring */
-    int32_t samples_count, samples_first;
+    int64_t bytes_per_s;             /* the rate at which it fills; 0: no forecast */
+    int64_t full_in_ms;              /* -1: no forecast */
+    zk_space_history_t scales[ZK_SPACE_SCALES];
     int64_t told_free_bytes; /* at the last warning; 0: there was none */
     int64_t told_ms;
 } zk_space_t;
@@ -33,8 +39,14 @@ typedef struct zk_space {
 /* The disk has FREE_BYTES of TOTAL_BYTES left at MONO_MS.  To be called about once a second. */
 void zk_space_look(zk_space_t *space, int64_t mono_ms, int64_t free_bytes, int64_t total_bytes);
 
-/* Is the disk too full, or soon full?  NEED_BYTES is what the next snapshot takes. */
-bool zk_space_is_short(const zk_space_t *space, int64_t need_bytes);
+/* True if FREE_BYTES, which is -1 if unknown, is enough for only a few of the largest writes. */
+bool zk_space_is_full(int64_t free_bytes);
+
+/* True if the forecast FULL_IN_MS, which is -1 if there is none, is a reason to warn. */
+bool zk_space_is_filling(int64_t full_in_ms);
+
+/* The level that the log, the health check and the alerts report.  NEED_BYTES is what the next snapshot takes. */
+zk_space_level_t zk_space_level(const zk_space_t *space, int64_t need_bytes);
 
 /* Whether a warning is due at MONO_MS: the first time, when half of what was left then is gone, and
  * once an hour. */

@@ -120,6 +120,7 @@ bool zk_health_check_addresses(const zk_health_t *health, zk_health_problem_t *p
     }
     if (!has_addresses || problem->title == NULL)
         return false;
-    problem->help = describe_repair(health, redirects_to_tls);
+    problem->help = apr_pstrcat(health->pool, "See 'Remove the client addresses' in server-list.md. ",
+                                describe_repair(health, redirects_to_tls), NULL);
     return true;
 }

@@ -92,7 +92,7 @@ int zk_health_command(zk_operator_t *op, const zk_operator_plan_t *plan)
                                 op->remote->connect);
     if (plan->connect == NULL && zk_health_is_origin_outside(health) &&
         (mismatch = zk_own_id_find_mismatch(op->instance->survey.config, op->scratch)) != NULL)
-        zk_health_add(health, ZK_HEALTH_CRITICAL, mismatch, ZK_OWN_ID_HELP);
+        zk_health_add(health, ZK_HEALTH_CRITICAL, mismatch, ZK_OWN_ID_HELP " See cannot-join.md.");
     level = zk_health_check(health);
     if (plan->is_json)
         zk_health_print_json(health, level, &out);

@@ -10,12 +10,13 @@
 #include "base/file.h"
 #include "base/host.h"
 #include "base/plat.h"
+#include "base/thresholds.h"
 #include "config/config.h"
 #include "tls/inspect.h"
 #include "zktool/configured.h"
 #include "zktool/text.h"
 
-enum { WARN_DAYS = 30, SECONDS_PER_DAY = 86400, HEAD_BYTES = 4096 };
+enum { SECONDS_PER_DAY = 86400, HEAD_BYTES = 4096 };
 
 typedef struct check {
     zk_tool_t *tool;
@@ -88,7 +89,7 @@ static void print_certificate(check_t *check, const char *role, const zk_tls_des
              "it has expired: only who has it in the trust store accepts it");
     else if (one->starts_s > check->now_s)
         warn(check, ZK_TOOL_FAILED, "it is not valid yet: are the clocks right?");
-    else if (days < WARN_DAYS)
+    else if (zk_is_near_expiry(one->ends_s - check->now_s))
         warn(check, ZK_TOOL_FAILED, apr_psprintf(pool, "it expires in %d days", (int)days));
 }
 

@@ -22,7 +22,7 @@ from harness.processes import need, run
 from harness.server import Server
 from harness.waiting import let_pass, wait_for
 
-ALERTS = re.findall(r'\balert: *(\S+)', Path(ROOT, 'conf/monitoring/alerts.yml').read_text())
+ALERTS = dict(rule.split('\n', 1) for rule in Path(ROOT, 'conf/monitoring/alerts.yml').read_text().split('- alert: ')[1:])
 FAKETIME = '/usr/lib/%s/faketime/libfaketime.so.1' % sysconfig.get_config_var('MULTIARCH')
 TRIGGERS = {}
 
@@ -35,9 +35,20 @@ def trigger(alert, level, title):
     return register
 
 
+def findings(server):
+    return json.loads(run(server.kind, 'health', '--json', server.config_path, code=None).stdout)['problems']
+
+
 def problems(server):
-    report = json.loads(run(server.kind, 'health', '--json', server.config_path, code=None).stdout)
-    return '\n'.join('%(level)s: %(title)s' % one for one in report['problems'])
+    return '\n'.join('%(level)s: %(title)s' % one for one in findings(server))
+
+
+def pages(text):
+    return set(re.findall(r'[\w-]+\.md\b', text))
+
+
+def metric(server, name):
+    return float(re.search(rf'(?m)^{name} (.+)', web.ask(server, '/metrics').text)[1])
 
 
 def standalone(build, cfg=None, **options):
@@ -138,15 +149,36 @@ def writes_queue_up(build):
         yield server
 
 
+def wait_for_disk_check(server):
+    """Changes the free space of dataDir, and waits until the server has measured it."""
+    data_dir = server.cfg['dataDir']
+    with Path(data_dir, 'marker').open('ab') as marker:
+        marker.write(bytes(65536))
+    wait_for(lambda: metric(server, 'disk_free_bytes') == shutil.disk_usage(data_dir).free, 'a measurement')
+
+
+@trigger('DiskSpaceLow', 'warning', 'the disk has too little space')
+def the_disk_is_small(build):
+    server = standalone(build, {'dataDir': str(mounts.tmpfs('60m'))}).start()
+    server.wait_for_log('Without room for its log')
+    wait_for(lambda: metric(server, 'paddock_disk_space_level') == 1, 'the metric')
+    yield server
+
+
 @trigger('DiskFills', 'critical', 'the disk will be full')
-def another_program_fills_the_disk(build):
+def another_program_fills_the_larger_disk(build):
     volume = mounts.tmpfs('200m')
-    server = standalone(build, {'dataDir': str(volume)})
+    server = standalone(build, {'dataDir': str(mounts.tmpfs('70m')), 'dataLogDir': str(volume)})
     clock = fake_clock(server)
     server.start()
-    wait_for(lambda: web.ask(server, '/api/v1/overview').json['server']['disk_free_bytes'] > 0, 'the first sample')
-    (volume / 'filler').write_bytes(bytes(20 << 20))
-    advance(clock, 70)
+    for step in range(1, 8):
+        (volume / f'filler{step}').write_bytes(bytes(16 << 20))
+        advance(clock, 100 * step)
+        wait_for(lambda: int(server.mntr()['uptime']) >= 100000 * step, 'the clock', ignore=(KeyError, OSError))
+        wait_for_disk_check(server)
+        assert step > 3 or 'full' not in problems(server)
+    server.wait_for_log('which makes it full in')
+    wait_for(lambda: metric(server, 'paddock_disk_space_level') == 2, 'the metric')
     yield server
 
 
@@ -182,6 +214,7 @@ def the_archive_is_not_mounted(build):
     wait_for(lambda: int(server.mntr()['archive_lag_seconds']) > 0, 'a lag')
     advance(clock, 310)
     wait_for(lambda: int(server.mntr()['archive_lag_seconds']) > 300, 'the threshold', ignore=(KeyError, OSError))
+    assert metric(server, 'paddock_archive_lag_limit_seconds') == 120
     yield server
 
 
@@ -266,7 +299,7 @@ def a_logged_value_is_altered(build):
 def clients_leak_connections(build):
     need('prlimit')
     server = standalone(build, prefix=['prlimit', '--nofile=1000']).start()
-    assert 'open files' not in problems(server)
+    assert 'open files' not in problems(server) and 500 <= metric(server, 'paddock_open_files_limit') < 1000
     with contextlib.ExitStack() as clients:
         for _ in range(803 - int(server.mntr()['open_file_descriptor_count'])):
             clients.enter_context(Client(server))
@@ -279,7 +312,50 @@ def test_each_alert_has_a_trigger_and_a_row_in_the_manual():
     assert [alert for alert in ALERTS if f'`{alert}`' not in manual] == []
 
 
-@pytest.mark.parametrize('alert', [pytest.param(alert, marks=[pytest.mark.root] * (alert == 'DiskFills'))
+def test_the_alerts_have_the_thresholds_of_the_server():
+    header = Path(ROOT, 'src/base/thresholds.h').read_text()
+    values = {name: int(value) for name, value in re.findall(r'ZK_THRESHOLD_(\w+) = (\d+)', header)}
+    values.update(share=values['USAGE_PERCENT'] / 100, fsync_s=values['FSYNC_MS'] / 1000)
+    for alert, text in (('TreeFillsMemory', '> {share} *'), ('WatchesFillMemory', '> {share} *'),
+                        ('FilesRunOut', '> {share} *'), ('CertificateExpires', '< {CERTIFICATE_DAYS} * 86400\n'),
+                        ('LearnerLags', '> {LEARNER_LAG_S}\n'), ('ElectionsRepeat', '> {LOST_LEADERS}\n'),
+                        ('SlowFsync', '> {fsync_s} and'), ('SlowFsync', '>= {SLOW_FSYNCS}\n'),
+                        ('WrongPasswords', '> {WRONG_PASSWORDS}\n'), ('RequestsWait', '> {OUTSTANDING}\n')):
+        assert text.format(**values) in ALERTS[alert]
+
+
+def test_the_runbooks_exist():
+    messages = [text for path in Path(ROOT, 'src').glob('*/health*.[ch]')
+                for text in re.findall(r'".*?"', path.read_text())]
+    assert pages(' '.join([*messages, *ALERTS.values()])) <= {path.name for path in Path(ROOT, 'docs').iterdir()}
+
+
+@pytest.mark.parametrize('is_trusted', [True, False])
+def test_an_expired_cross_signed_root_counts_only_without_a_trusted_copy(build, folder, is_trusted):
+    root, old = certificates.Authority(folder), certificates.Authority(folder, 'old', '/CN=Old CA')
+    run('openssl', 'x509', '-x509toreq', '-in', root.path('ca.pem'), '-signkey', root.path('ca.key'),
+        '-out', root.path('ca.csr'))
+    copy = run('openssl', 'ca', '-batch', '-notext', '-preserveDN', '-config', old.configuration, '-extensions', 'root',
+               '-startdate', certificates.moment(-9), '-enddate', certificates.moment(-1), '-in', root.path('ca.csr'))
+    with Path(root.issue('server', '/CN=server', certificates.HERE)).open('a') as store:
+        store.write(copy.stdout)
+    if not is_trusted:
+        shutil.copy(old.path('old.pem'), root.path('ca.pem'))
+    server = certificates.with_tls(standalone(build), root).start()
+    assert ('has expired' in problems(server)) == ('has expired' in server.log()) == (not is_trusted)
+    run(build.tool, 'certs', 'check', server.config_path, code=0 if is_trusted else 1)
+
+
+def test_both_readiness_probes_fail_in_read_only_mode(build):
+    server = web.with_admin(Ensemble([build.server] * 3, props={'readonlymode.enabled': 'true'})[1])
+    server.launch()
+    wait_for(lambda: server.word('isro') == 'ro', 'read-only mode', ignore=OSError)
+    assert web.ask(server, '/readyz').status == 503
+    assert run(build.server, 'ready', server.config_path, code=1).stdout == 'not ready: read-only: no quorum\n'
+    run(build.server, 'live', server.config_path)
+
+
+@pytest.mark.parametrize('alert', [pytest.param(alert, marks=[pytest.mark.root] * alert.startswith('Disk'))
                                    for alert in TRIGGERS])
 def test_health_and_the_console_report_the_condition(build, alert):
     cause, level, title = TRIGGERS[alert]
@@ -290,3 +366,6 @@ def test_health_and_the_console_report_the_condition(build, alert):
 
         wait_for(lambda: re.search(f'(?m)^{level}: .*({title})', problems(server)), 'the problem in health')
         wait_for(is_in_console, 'the problem in the console')
+        advice = wait_for(lambda: ' '.join(one['help'] for one in findings(server) if re.search(title, one['title'])),
+                          'the advice')
+        assert pages(advice) == pages(ALERTS[alert])

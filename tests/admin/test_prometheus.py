@@ -156,11 +156,40 @@ def test_the_certificate_alert_shows_the_time_that_is_left(folder):
     series = {'series': 'paddock_certificate_expiry_timestamp_seconds{key="ssl.keyStore",instance="zk1"}',
               'values': '%d+0x130' % (2 * 86400 + 2 * 3600)}
     alert = {'exp_labels': {**labels, 'severity': 'warning'},
-             'exp_annotations': {'summary': 'The certificate of ssl.keyStore on zk1 expires in 2d 0h 0m 0s'}}
+             'exp_annotations': {'summary': 'The certificate of ssl.keyStore on zk1 expires in 2d 0h 0m 0s',
+                                 'runbook': 'tls.md'}}
     rules_test = Path(folder, 'test.yml')
     rules_test.write_text(json.dumps({'rule_files': [str(ALERTS)], 'tests': [{
         'interval': '1m', 'input_series': [series],
         'alert_rule_test': [{'eval_time': '2h', 'alertname': 'CertificateExpires', 'exp_alerts': [alert]}]}]}))
+    assert 'SUCCESS' in run('promtool', 'test', 'rules', rules_test).stdout
+
+
+def fsyncs(slow):
+    return {'paddock_fsync_duration_seconds_' + name: f'0x5 {count}x10' for name, count in (
+        ('count', 20), ('bucket{le="0.1"}', 20 - slow), ('bucket{le="1"}', 20), ('bucket{le="+Inf"}', 20))}
+
+
+def voters(count, serving):
+    return {'paddock_quorum_at_risk': '1x10', 'quorum_size': f'{count}x10', 'synced_followers': f'{serving - 1}x10'}
+
+
+def archive(lag):
+    return {'archive_lag_seconds': f'{lag}x10', 'paddock_archive_lag_limit_seconds': '3660x10'}
+
+
+@pytest.mark.needs('promtool')
+@pytest.mark.parametrize('alert, healthy, unhealthy', [
+    ('SlowFsync', fsyncs(1), fsyncs(12)), ('QuorumAtRisk', voters(1, 1), voters(3, 2)),
+    ('ArchiveLags', archive(3000), archive(4000))])
+def test_an_alert_is_silent_where_the_health_check_is(folder, alert, healthy, unhealthy):
+    def case(series, count):
+        return {'interval': '1m', 'input_series': [{'series': name, 'values': series[name]} for name in series],
+                'promql_expr_test': [{'expr': f'count(ALERTS{{alertname="{alert}"}}) or vector(0)', 'eval_time': '10m',
+                                      'exp_samples': [{'labels': '{}', 'value': count}]}]}
+
+    rules_test = Path(folder, 'test.yml')
+    rules_test.write_text(json.dumps({'rule_files': [str(ALERTS)], 'tests': [case(healthy, 0), case(unhealthy, 1)]}))
     assert 'SUCCESS' in run('promtool', 'test', 'rules', rules_test).stdout
 
 
@@ -195,6 +224,7 @@ def test_a_prometheus_scrapes_three_servers_and_notices_the_loss_of_one(ours, fo
     assert_becomes(prometheus, 'paddock_learner_synced', [1, 1])
     assert_becomes(prometheus, 'sum(paddock_learner_lag_txns)', [0])
     assert_becomes(prometheus, 'paddock_quorum_at_risk', [0])
+    assert_becomes(prometheus, 'count(paddock_fsync_duration_seconds_bucket{le="0.1"})', [3])
     for port in ports:
         assert_promtool_is_silent(port)
     known = {*web.ask(prometheus, '/api/v1/label/__name__/values').json['data'], *families(fetch(ports[0]))}

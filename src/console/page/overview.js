@@ -57,7 +57,7 @@ function memberTable(members) {
 
 function diskText(server) {
     if (server.disk_free_bytes < 0) return ["unknown", ""];
-    return [bytes(server.disk_free_bytes) + " free", server.disk_full_in_ms >= 0 ? `full in ${span(server.disk_full_in_ms)}` : "does not fill up"];
+    return [bytes(server.disk_free_bytes) + " free", server.disk_full_in_ms >= 0 ? `full in ${span(server.disk_full_in_ms)}` : "no sustained growth"];
 }
 
 function facts(server) {

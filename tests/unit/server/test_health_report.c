@@ -58,10 +58,13 @@ static void known_users_without_a_required_password_are_noted(void)
 
 static void a_filling_disk_is_reported_in_time(void)
 {
-    readings.disk_full_in_ms = INT64_C(13) * 3600 * 1000;
+    readings.disk_full_in_ms = INT64_C(30) * 3600 * 1000;
     CU_ASSERT_EQUAL(count_findings(), 0);
+    readings.disk_space_level = ZK_SPACE_WARNING;
+    CU_ASSERT(finds(ZK_HEALTH_WARNING, "too little space"));
     readings.disk_full_in_ms = INT64_C(3) * 3600 * 1000;
     CU_ASSERT(finds(ZK_HEALTH_WARNING, "full within 4 h"));
+    readings.disk_space_level = ZK_SPACE_CRITICAL;
     readings.disk_full_in_ms = 60000;
     CU_ASSERT(finds(ZK_HEALTH_CRITICAL, "full within 1 h") && !answer.is_disk_unusable);
     readings.disk_free_bytes = 4096;
@@ -81,6 +84,7 @@ static void the_end_of_the_sequence_numbers_is_reported(void)
 
 static void the_advice_depends_on_the_configuration(void)
 {
+    readings.disk_space_level = ZK_SPACE_CRITICAL;
     readings.disk_full_in_ms = 60000;
     CU_ASSERT(advises("enlarge"));
     config->snap_retain_count = 50;
@@ -93,10 +97,11 @@ static void the_advice_depends_on_the_configuration(void)
 
 static void a_slow_disk_is_usable_until_it_hangs(void)
 {
-    readings.fsync_ms = 100;
-    CU_ASSERT_EQUAL(count_findings(), 0);
     readings.fsync_ms = 200;
-    CU_ASSERT(finds(ZK_HEALTH_WARNING, "takes 200 ms") && !answer.is_disk_unusable);
+    readings.fsyncs = readings.slow_fsyncs = 1;
+    CU_ASSERT_EQUAL(count_findings(), 0);
+    readings.fsyncs = readings.slow_fsyncs = 10;
+    CU_ASSERT(finds(ZK_HEALTH_WARNING, "10 of 10 fsyncs") && !answer.is_disk_unusable);
     readings.is_disk_hung = true;
     CU_ASSERT(finds(ZK_HEALTH_CRITICAL, "does not respond") && answer.is_disk_unusable);
 }

@@ -3,10 +3,13 @@
 
 #include <string.h>
 
+#include "base/random.h"
 #include "server/space.h"
 
 #define MB INT64_C(1000000)
 #define GB (1000 * MB)
+
+enum { HOUR_S = 3600, DAY_S = 24 * HOUR_S };
 
 static zk_space_t space;
 
@@ -40,7 +43,7 @@ static void the_time_until_the_disk_is_full_follows_from_the_rate(void)
 {
     char text[200];
 
-    look(1, 302, 50 * GB, 10 * MB, 0);
+    look(1, 2302, 70 * GB, 10 * MB, 0);
     CU_ASSERT_EQUAL(space.bytes_per_s, 10 * MB);
     CU_ASSERT_EQUAL(space.full_in_ms / 1000, 4700); /* 47 GB are left */
     zk_space_describe(&space, 0, text, sizeof(text));
@@ -51,8 +54,7 @@ static void the_time_until_the_disk_is_full_follows_from_the_rate(void)
 
 static void warnings_come_before_the_disk_is_full_and_each_time_the_free_space_halves(void)
 {
-    /* 50 GB in 5000 s: the first warning comes when a fifth of 100 GB is left, then at 10, 5, ...
-     * GB. */
+    /* 50 GB in 5000 s: the first warning comes at 34 GB, then at 17, 8.5, ... GB. */
     int warnings = look(1, 5000, 50 * GB, 10 * MB, 0);
 
     CU_ASSERT_TRUE(warnings >= 4 && warnings <= 12);
@@ -63,6 +65,76 @@ static void a_short_burst_of_writes_causes_no_warning(void)
     look(1, 600, 60 * GB, 0, GB);
     CU_ASSERT_EQUAL(look(600, 610, 60 * GB, 100 * MB, GB), 0);
     CU_ASSERT_EQUAL(look(610, 1200, 59 * GB, 0, GB), 0);
+}
+
+static zk_space_level_t level_at(int64_t second, int64_t free_bytes)
+{
+    zk_space_look(&space, second * 1000, free_bytes, 1000 * GB);
+    return zk_space_level(&space, 0);
+}
+
+static void one_large_file_causes_no_forecast(void)
+{
+    CU_ASSERT_EQUAL(look(1, 4, 10 * GB, 0, 0) + look(4, 70, GB, 100, 0), 0);
+    CU_ASSERT_EQUAL(space.full_in_ms, -1);
+}
+
+static void the_growth_between_purges_causes_no_warning(void)
+{
+    for (int64_t purge_s = 60; purge_s < DAY_S; purge_s *= 3) {
+        int alarms = 0;
+
+        setup();
+        for (int64_t s = 0; s < 2 * DAY_S; s += 10)
+            alarms += level_at(s, 10 * GB - 2 * GB * (s % purge_s) / purge_s) != ZK_SPACE_OK;
+        CU_ASSERT_EQUAL(alarms, 0);
+    }
+}
+
+/* Other programs write up to 100 MB a second, and delete their files at random times. */
+static void a_busy_shared_disk_causes_no_warning(void)
+{
+    zk_random_t random;
+    int64_t used = 0;
+    int alarms = 0;
+
+    zk_random_seed(&random, 1);
+    for (int64_t s = 0; s < 2 * DAY_S; s += 5) {
+        used += (int64_t)zk_random_below(&random, 500) * MB;
+        if (used > 20 * GB || zk_random_below(&random, 100) == 0)
+            used = used / 100 * (int64_t)zk_random_below(&random, 90);
+        alarms += level_at(s, 80 * GB - used) != ZK_SPACE_OK;
+    }
+    CU_ASSERT_EQUAL(alarms, 0);
+}
+
+/* After an idle day, 50 GB fill up in FILL_S, while logs of PURGED_BYTES come and go each hour. */
+static void check_steady_growth(int64_t fill_s, int64_t purged_bytes)
+{
+    int64_t last_ok_s = 0, critical_s = INT32_MAX, free_bytes = 50 * GB, s;
+
+    setup();
+    for (s = 0; s < DAY_S; s += 10)
+        level_at(s, free_bytes);
+    for (s = 0; (free_bytes = 50 * GB - 50 * GB * s / fill_s - purged_bytes * (s % HOUR_S) / HOUR_S) > 0; s += 10) {
+        zk_space_level_t level = level_at(DAY_S + s, free_bytes);
+
+        last_ok_s = level == ZK_SPACE_OK ? s : last_ok_s;
+        if (level == ZK_SPACE_CRITICAL && s < critical_s) /* a purge may reduce it to a warning again */
+            critical_s = s;
+    }
+    CU_ASSERT(s - last_ok_s > s / 2 || s - last_ok_s > 20 * HOUR_S);
+    CU_ASSERT(s - critical_s > s / 2 || s - critical_s > (purged_bytes > 0 ? 1 : 2) * (HOUR_S - 60));
+    CU_ASSERT(s - last_ok_s < 25 * HOUR_S);
+    CU_ASSERT_EQUAL(level_at(DAY_S + s, 50 * GB), ZK_SPACE_OK); /* the repair can be verified at once */
+}
+
+static void a_disk_that_fills_steadily_is_reported_in_time(void)
+{
+    for (int64_t fill_s = 120; fill_s < 10 * DAY_S; fill_s = fill_s * 7 / 4) {
+        check_steady_growth(fill_s, 0);
+        check_steady_growth(fill_s, 500 * MB);
+    }
 }
 
 static void too_little_space_for_the_next_snapshot_is_logged_at_once_and_every_hour(void)
@@ -96,6 +168,10 @@ static const zk_test_t tests[] = {
     {"warnings come before the disk is full, and each time the free space halves",
      warnings_come_before_the_disk_is_full_and_each_time_the_free_space_halves},
     {"a short burst of writes causes no warning", a_short_burst_of_writes_causes_no_warning},
+    {"one large file causes no forecast", one_large_file_causes_no_forecast},
+    {"the growth between purges causes no warning", the_growth_between_purges_causes_no_warning},
+    {"a busy shared disk causes no warning", a_busy_shared_disk_causes_no_warning},
+    {"a disk that fills steadily is reported in time", a_disk_that_fills_steadily_is_reported_in_time},
     {"too little space for the next snapshot is logged at once and every hour",
      too_little_space_for_the_next_snapshot_is_logged_at_once_and_every_hour},
     {"a full disk is logged every hour", a_full_disk_is_logged_every_hour},
