@@ -32,7 +32,7 @@ SECTIONS = {
     "TLS between servers": "TLS between servers",
     "authentication": "Authentication", "administration": "Administration", "experimental": "Read-only mode",
 }
-MARKS = {("ADMISSION", "ADMISSION_ON", "ADMISSION_OFF"): "admission policy",
+MARKS = {("ADMISSION", "ADMISSION_ON", "ADMISSION_OFF", "ADMITS"): "admission policy",
          ("ADMISSION_IF_SET", "SUPERUSER"): "admission policy, compared only as set or not set", ("SHARED",): "other"}
 UNITS = (("_ms", "ms"), ("_ticks", "ticks"), ("_kb", "KiB"), ("_mb", "MiB"), ("bytes_max", "bytes"))
 OPPOSITE = {"yes": "no", "no": "yes", "true": "false", "false": "true"}

@@ -148,6 +148,11 @@ static void say_duplicates(zk_config_t *config, const apr_array_header_t *all)
     }
 }
 
+static bool is_for_tls(const char *key)
+{
+    return strncmp(key, "ssl.", 4) == 0;
+}
+
 static void say_unknown(zk_config_t *config, const zk_property_t *entry)
 {
     const char *like = zk_config_name_like(entry->key, config->pool);
@@ -160,6 +165,8 @@ static void say_unknown(zk_config_t *config, const zk_property_t *entry)
         zk_config_say(config, ZK_LOG_WARN,
                       "unknown key '%s' in line %d only sets property 'zookeeper.%s'", entry->key,
                       entry->line, entry->key);
+    if (is_for_tls(entry->key))
+        zk_config_keep_for_health(config);
 }
 
 /* Is KEY close to the name of a setting, but not the same? */
@@ -188,7 +195,7 @@ static void say_about(zk_config_t *config, const zk_property_t *entry)
         return;
     switch (zk_config_name_find(entry->key, &effective)) {
     case CONFIG_NAME_KNOWN:
-        if (is_misspelled(entry->key, config->pool))
+        if (is_misspelled(entry->key, config->pool) || is_for_tls(entry->key))
             say_unknown(config, entry);
         break;
     case CONFIG_NAME_IDLE:
@@ -321,7 +328,11 @@ static void say_about_property(zk_config_t *config, const char *name)
     } else if ((kind == CONFIG_NAME_UNKNOWN || kind == CONFIG_NAME_KNOWN) && is_misspelled(bare, config->pool)) {
         zk_config_say(config, ZK_LOG_WARN, "unknown property '%s' has no effect; did you mean '%s%s'?", name,
                       ZK_CONFIG_PROPERTY_PREFIX, zk_config_name_like(bare, config->pool));
+    } else if (kind == CONFIG_NAME_KNOWN && is_for_tls(bare)) {
+        zk_config_say(config, ZK_LOG_WARN, "unknown property '%s' has no effect", name);
     }
+    if (key == NULL && kind == CONFIG_NAME_KNOWN && is_for_tls(bare))
+        zk_config_keep_for_health(config);
 }
 
 static void say_about_properties(zk_config_t *config)

@@ -135,6 +135,7 @@ typedef struct zk_config {
     apr_array_header_t *unread;     /* of zk_config_unread_t, for zk_config_survey_scripts; otherwise NULL */
     const char *bad_options;        /* why a JVM would refuse those of the environment; NULL: no */
     apr_array_header_t *messages;   /* of zk_config_message_t */
+    const char *ignored_setting;    /* the last warning of a security setting without effect; NULL: none */
     apr_pool_t *pool;
 } zk_config_t;
 
@@ -282,12 +283,14 @@ typedef enum zk_config_mark {
     ZK_MARK_ON = 4,
     ZK_MARK_OFF = 8,
     ZK_MARK_IF_SET = 16,
-    ZK_MARK_GRANTS = 32,
+    ZK_MARK_GRANTS = 32, /* without the setting, nobody has more access */
     ZK_MARK_SECURITY_ON = ZK_MARK_SECURITY | ZK_MARK_ON,
+    ZK_MARK_RECORDS = ZK_MARK_SECURITY_ON | ZK_MARK_GRANTS,
     ZK_MARK_SECURITY_OFF = ZK_MARK_SECURITY | ZK_MARK_OFF,
     ZK_MARK_ADMISSION = ZK_MARK_SECURITY | ZK_MARK_SHARED,
     ZK_MARK_ADMISSION_ON = ZK_MARK_ADMISSION | ZK_MARK_ON,
     ZK_MARK_ADMISSION_OFF = ZK_MARK_ADMISSION | ZK_MARK_OFF,
+    ZK_MARK_ADMITS = ZK_MARK_ADMISSION | ZK_MARK_GRANTS,
     ZK_MARK_ADMISSION_IF_SET = ZK_MARK_ADMISSION | ZK_MARK_IF_SET,
     ZK_MARK_SUPERUSER = ZK_MARK_ADMISSION_IF_SET | ZK_MARK_GRANTS
 } zk_config_mark_t;

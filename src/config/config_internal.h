@@ -257,6 +257,9 @@ void zk_config_say_idle(zk_config_t *config);
 bool zk_config_is_idle(const char *key);
 
 /* ---- messages.c ---- */
+/* The latest message is about a security setting without effect, so `zkserver health` repeats it. */
+void zk_config_keep_for_health(zk_config_t *config);
+
 /* Collect a message for the log. */
 void zk_config_say(zk_config_t *config, zk_log_level_t level, const char *format, ...)
     ZK_PRINTF(3, 4);

@@ -26,6 +26,11 @@ void zk_config_say(zk_config_t *config, zk_log_level_t level, const char *format
     APR_ARRAY_PUSH(config->messages, zk_config_message_t) = message;
 }
 
+void zk_config_keep_for_health(zk_config_t *config)
+{
+    config->ignored_setting = APR_ARRAY_IDX(config->messages, config->messages->nelts - 1, zk_config_message_t).text;
+}
+
 void zk_config_log(zk_config_t *config)
 {
     int i;

@@ -6,7 +6,8 @@
  *   - a switch has a value that is not `true`, such as "true" with its quotes, or a name that is almost right;
  *   - the setting is in a file for the scripts, such as java.env, which was not run or has failed.
  *
- * The marks in config.def are the only list of security settings. */
+ * The marks in config.def are the only list of security settings.  If ignoring one admits no more callers and exposes
+ * no more data, the server starts with a warning, which `zkserver health` repeats. */
 #include "config/config_internal.h"
 
 #include <string.h>
@@ -90,12 +91,35 @@ static bool is_lost(const zk_config_t *config, const config_key_t *key, const ch
     char word[ZK_KEYWORD_BYTES];
 
     if (!is_boolean(key))
-        return !has_mark(key, ZK_MARK_GRANTS) && zk_config_text(config, key->key) == NULL &&
-               strcmp(value, key->text != NULL ? key->text : "") != 0 && !(protecting && zk_host_is_wildcard(value));
+        return zk_config_text(config, key->key) == NULL && strcmp(value, key->text != NULL ? key->text : "") != 0 &&
+               !(protecting && zk_host_is_wildcard(value));
     if (!protecting && zk_pasted_in_keyword(word, value, strlen(value)) != ZK_PASTED_NONE)
         value = word;
     return *(const bool *)(const void *)((const char *)config + key->offset) != protecting &&
            zk_java_value_declines(value, config->pool) != protecting;
+}
+
+/* True if the security setting KEY can restrict the access to this server. */
+static bool restricts(const zk_config_t *config, const config_key_t *key)
+{
+    if (begins_with(key->key, "admin."))
+        return config->admin_enabled;
+    if (begins_with(key->key, "metricsProvider."))
+        return zk_config_has_prometheus(config);
+    if (strcmp(key->key, "secureClientPortAddress") == 0) /* the server list may open that port too */
+        return config->secure_client_port >= 0 || config->ssl_key_store != NULL;
+    return !has_mark(key, ZK_MARK_GRANTS);
+}
+
+/* Warn that the setting at PLACE, which is meant to be KEY, is ignored.  PASTED may be ZK_PASTED_NONE. */
+static apr_status_t tolerate(zk_config_t *config, const config_place_t *place, const config_key_t *key, int32_t pasted)
+{
+    zk_config_say(config, ZK_LOG_WARN, "%s does not set %s: %s%s",
+                  place->line > 0 ? apr_psprintf(config->pool, "line %d", place->line) : "a -D option", key->key,
+                  pasted != ZK_PASTED_NONE ? "it contains " : "write that name in zoo.cfg, with nothing but its value",
+                  pasted != ZK_PASTED_NONE ? zk_pasted_describe(pasted, config->pool) : "");
+    zk_config_keep_for_health(config);
+    return APR_SUCCESS;
 }
 
 /* The first pasted character in or after the word that begins VALUE, or ZK_PASTED_NONE. */
@@ -121,7 +145,7 @@ static bool is_users_key(const char *name, apr_pool_t *pool)
 }
 
 /* Check NAME=VALUE at PLACE.  RAW is the value as it is written. */
-static apr_status_t check_switch(const zk_config_t *config, const char *name, const char *value, const char *raw,
+static apr_status_t check_switch(zk_config_t *config, const char *name, const char *value, const char *raw,
                                  const config_place_t *place, zk_note_t *note)
 {
     const config_key_t *key = find_meant(name, config->pool);
@@ -139,6 +163,8 @@ static apr_status_t check_switch(const zk_config_t *config, const char *name, co
     in_force = zk_config_text(config, key->key);
     if (in_force != NULL && !is_lost(config, key, in_force))
         return APR_SUCCESS;
+    if (!restricts(config, key))
+        return tolerate(config, place, key, pasted);
     return zk_config_refuse(place, note,
                             "this has no effect%s%s, and the server would run without the protection: "
                             "write %s=%s in zoo.cfg, without quotes or a comment after it, or "
@@ -148,7 +174,7 @@ static apr_status_t check_switch(const zk_config_t *config, const char *name, co
                             !is_boolean(key) ? "ADDRESS" : has_mark(key, ZK_MARK_ON) ? "true" : "false");
 }
 
-static apr_status_t check_switches(const zk_config_t *config, const char *name, zk_note_t *note)
+static apr_status_t check_switches(zk_config_t *config, const char *name, zk_note_t *note)
 {
     apr_status_t rv = APR_SUCCESS;
 
@@ -171,14 +197,38 @@ static apr_status_t check_switches(const zk_config_t *config, const char *name, 
 
 /* ---- pasted text ---- */
 
-/* Reject the SIZE bytes of TEXT if they name a protection only without the characters that no name has. */
-static apr_status_t check_name(const char *text, size_t size, config_place_t place, apr_pool_t *pool, zk_note_t *note)
+/* The value of the entry in LINE; empty if there is none. */
+static const char *value_in_line(const zk_config_t *config, int line)
 {
-    char name[ZK_KEYWORD_BYTES];
-    int32_t pasted = zk_pasted_in_keyword(name, text, size);
+    for (int i = 0; i < config->entries->nelts; i++)
+        if (APR_ARRAY_IDX(config->entries, i, zk_property_t).line == line)
+            return APR_ARRAY_IDX(config->entries, i, zk_property_t).value;
+    return "";
+}
 
-    if (pasted == ZK_PASTED_NONE || (find_security(name, pool) == NULL && !is_users_key(name, pool)))
+/* True if VALUE of KEY certainly asks for no further protection.  Pasted text can move anything into a value. */
+static bool is_permissive(const zk_config_t *config, const config_key_t *key, const char *value)
+{
+    if (!is_boolean(key))
+        return has_mark(key, ZK_MARK_ON) && *value != '\0' && zk_host_is_wildcard(value);
+    return (zk_value_same_word(value, "true") || zk_value_same_word(value, "yes") ||
+            zk_value_same_word(value, "false")) && !is_lost(config, key, value);
+}
+
+/* Reject TEXT if it names a protection only without the characters that no name has.  VALUE is NULL in a file. */
+static apr_status_t check_name(zk_config_t *config, zk_str_t text, const char *value, config_place_t place,
+                               zk_note_t *note)
+{
+    apr_pool_t *pool = config->pool;
+    char name[ZK_KEYWORD_BYTES];
+    int32_t pasted = zk_pasted_in_keyword(name, text.data, zk_str_size(text));
+    const config_key_t *key = pasted != ZK_PASTED_NONE ? find_security(name, pool) : NULL;
+
+    if (pasted == ZK_PASTED_NONE || (key == NULL && !is_users_key(name, pool)))
         return APR_SUCCESS;
+    if (key != NULL && (!restricts(config, key) ||
+                        is_permissive(config, key, value != NULL ? value : value_in_line(config, place.line))))
+        return tolerate(config, &place, key, pasted);
     place.key = name;
     return zk_config_refuse(&place, note,
                             "the line contains %s, and the server would run without the protection: type the line "
@@ -186,7 +236,7 @@ static apr_status_t check_name(const char *text, size_t size, config_place_t pla
                             zk_pasted_describe(pasted, pool));
 }
 
-static apr_status_t check_names(const zk_config_t *config, const char *name, zk_note_t *note)
+static apr_status_t check_names(zk_config_t *config, const char *name, zk_note_t *note)
 {
     const char *at = config->text.data, *end;
     size_t size = zk_str_size(config->text);
@@ -196,7 +246,7 @@ static apr_status_t check_names(const zk_config_t *config, const char *name, zk_
         const zk_config_property_t *property = &APR_ARRAY_IDX(config->properties, i, zk_config_property_t);
 
         if (property->line == 0)
-            rv = check_name(property->name, strlen(property->name), (config_place_t){0}, config->pool, note);
+            rv = check_name(config, zk_str(property->name), property->value, (config_place_t){0}, note);
     }
     if (size == 0)
         return rv;
@@ -207,7 +257,8 @@ static apr_status_t check_names(const zk_config_t *config, const char *name, zk_
 
         while (stop < end && *stop != '\n' && *stop != '\r')
             stop++;
-        rv = check_name(at, (size_t)(stop - at), (config_place_t){.file = name, .line = line}, config->pool, note);
+        rv = check_name(config, zk_str_n(at, (size_t)(stop - at)), NULL, (config_place_t){.file = name, .line = line},
+                        note);
         at = stop + (stop < end) + (end - stop > 1 && stop[0] == '\r' && stop[1] == '\n');
     }
     return rv;
@@ -246,13 +297,16 @@ static apr_status_t check_script_property(zk_config_t *config, const char *text,
     const char *end = text + strspn(text, ZK_KEYWORD_LETTERS), *value = end + (*end == '='), *name;
     const config_key_t *key;
     char word[ZK_KEYWORD_BYTES];
+    bool is_missed;
 
     is_pasted |= zk_pasted_in_keyword(word, text, strlen(text)) != ZK_PASTED_NONE;
     name = without_prefixes(word);
     key = find_security(name, config->pool);
     if (zk_config_text(config, name) != NULL || (!is_pasted && *end != '='))
         return APR_SUCCESS;
-    if (zk_config_key_find(name) == NULL && (key == NULL || (!is_pasted && !begins_with(name, "authProvider."))))
+    if (zk_config_key_find(name) == NULL && !is_pasted && !begins_with(name, "authProvider."))
+        key = NULL;
+    if (zk_config_key_find(name) == NULL && key == NULL && !begins_with(name, "ssl."))
         return APR_SUCCESS;
     if (is_pasted && key != NULL)
         name = key->key; /* a password may be joined to WORD */
@@ -264,12 +318,15 @@ static apr_status_t check_script_property(zk_config_t *config, const char *text,
             (zk_config_unread_t){place.file, apr_pstrdup(config->pool, name), value, key != NULL};
         return APR_SUCCESS;
     }
-    if (may_refuse && key != NULL && (is_pasted || find_pasted(value) != ZK_PASTED_NONE || is_lost(config, key, value)))
+    is_missed = key != NULL && (is_pasted || find_pasted(value) != ZK_PASTED_NONE || is_lost(config, key, value));
+    if (may_refuse && is_missed && restricts(config, key))
         return refuse_script_line(&place, name, config->pool, note);
     zk_config_say(config, ZK_LOG_WARN, "-D%s in line %d of '%s' has no effect: %s", place.key, place.line, place.file,
                   failure != NULL ? failure
                                   : "only zkServer.sh reads settings of the shell, from java.env and "
                                     "zookeeper-env.sh in the folder of --config");
+    if (is_missed)
+        zk_config_keep_for_health(config);
     return APR_SUCCESS;
 }
 

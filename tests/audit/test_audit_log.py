@@ -10,6 +10,7 @@ from pathlib import Path
 
 from harness import wire as w
 from harness.client import Client
+from harness.processes import run
 from harness.server import Server
 from harness.waiting import wait_for
 
@@ -203,3 +204,10 @@ def test_without_the_key_there_is_no_file(ours):
     do_everything(server)
     server.stop()
     assert not os.path.exists(audit_path(server))
+
+
+def test_a_misspelled_switch_is_reported_and_the_server_starts(ours):
+    server = Server(ours, {'audit.enabled': 'true'}).start()
+    reports = [run(ours, command, server.config_path, code=None, merged=True).stdout for command in ('--check', 'health')]
+    for report in server.log(), *reports:
+        assert 'does not set audit.enable' in ' '.join(report.split())

@@ -22,6 +22,9 @@ static const char *const lines[] = {"?K=V", "? K=V", "h?k=V", "K?=V", "K?V", "K 
 static const char *const flags[] = {"?-DZK=V", "?DZK=V", "-?DZK=V", "-D?ZK=V", "-DZh?k=V", "-DZK?V", "-DZK=?V?",
                                     "-Dx=1?-DZK=V", "-DZK\357\274\235V"};
 
+static const char all_ports[] = "secureClientPort=1\nmetricsProvider.className="
+                                "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider\n";
+
 static apr_pool_t *pool;
 
 static bool is_text(const config_key_t *key)
@@ -48,6 +51,12 @@ static bool is_applied(const config_key_t *key)
     return *(const bool *)field == ((key->mark & ZK_MARK_ON) != 0);
 }
 
+/* A setting that restricts nobody must cause a warning instead of an error. */
+static bool is_reported_grant(const config_key_t *key)
+{
+    return (key->mark & ZK_MARK_GRANTS) != 0 && config->ignored_setting != NULL;
+}
+
 static const char *expand(const char *form, const config_key_t *key, const char *character)
 {
     static const char letters[] = "KhkVZ?";
@@ -67,7 +76,7 @@ static const char *expand(const char *form, const config_key_t *key, const char 
 /* Skips the checks of combinations, which would reject many of these settings with or without the character. */
 static bool is_accepted(const char *text, paste_target_t target)
 {
-    const char *file = target == IN_ZOO_CFG ? JOIN("dataDir=/none\n", text, "\n") : "";
+    const char *file = target == IN_ZOO_CFG ? JOIN("dataDir=/none\n", all_ports, text, "\n") : "";
 
     config = zk_config_create(pool);
     if (target == IN_FLAGS)
@@ -96,7 +105,7 @@ static void paste_around_each(const char *const *forms, size_t forms_count, past
         for (size_t i = 0; i < forms_count * COUNT(characters); i++) {
             const char *text = expand(forms[i % forms_count], key, characters[i / forms_count]);
 
-            if (is_accepted(text, target) && !is_applied(key)) {
+            if (is_accepted(text, target) && !is_applied(key) && !is_reported_grant(key)) {
                 fprintf(stderr, "starts without the setting: %s\n", text);
                 CU_FAIL("a security setting is ignored");
             }

@@ -48,7 +48,6 @@ static void a_protection_with_a_pasted_character_is_refused(void)
     config_refused("\302\240clientPortAddress=127.0.0.1", "line 3", "U+00A0");
     config_refused("\302\240maintenance.trustLocal=false", "line 3", "U+00A0");
     config_refused("\302\240admin.console.enabled=false", "line 3", "U+00A0");
-    config_refused("\302\240audit.enable=true", "line 3", "U+00A0");
     config_refused("\302\240authProvider.1=x", "line 3", "U+00A0");
     config_accepted("\xc2\xa0# sslQuorum=true");
     config_accepted("\xc2\xa0snapCount=5");
@@ -80,6 +79,36 @@ static void a_switch_that_is_meant_to_be_off_is_accepted(void)
     config_accepted("zookeeper.clientPortAddress=0.0.0.0\nzookeeper.feed.enabled=true\nzookeeper.skipACL=yes");
     CU_ASSERT_EQUAL(load_beside("A=\"-Dzookeeper.skipACL=yes -Dzookeeper.superUser=a\"", ""), APR_SUCCESS);
     CU_ASSERT_EQUAL(load_with("-Dzookeeper.sslQuorum=true", "sslQuorum=false"), APR_SUCCESS);
+}
+
+static void a_mistake_that_admits_nobody_causes_a_warning(void)
+{
+    static const char *const cases[][2] = {
+        {"audit.enabled=true", "line 3 does not set audit.enable"},
+        {"audit.enable=\"true\"", "audit.enable"},
+        {"\302\240audit.enable=true", "U+00A0"},
+        {"\302\240skipACL=yes", "skipACL"},
+        {"\302\240clientPortAddress=0.0.0.0", "clientPortAddress"},
+        {"\302\240superUser=bob", "superUser"},
+        {"secureClientportAddress=127.0.0.1", "secureClientPortAddress"},
+        {"metricsProvider.httphost=127.0.0.1", "metricsProvider.httpHost"},
+        {"admin.enableServer=false\nadmin.console.enable=false", "admin.console.enabled"},
+        {"ssl.quorum.pinnedKeys=a", "ssl.quorum.pinnedKeys"}};
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        config_accepted(cases[i][0]);
+        CU_ASSERT_TRUE(config->ignored_setting != NULL && strstr(config->ignored_setting, cases[i][1]) != NULL);
+    }
+    config_refused("admin.console.enable=false", "line 3", "without the protection");
+    config_refused("secureClientportAddress=127.0.0.1\nsecureClientPort=2", "line 3", "without the protection");
+    config_refused("\302\240 feed.enabled=false", "line 3", "U+00A0");
+    CU_ASSERT_EQUAL(load_beside("A=\"-Dzookeeper.audit.enable=true -Dzookeeper.ssl.pinnedKeys=a\"", ""), APR_SUCCESS);
+    CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "java.env' has no effect"), 2);
+    CU_ASSERT_PTR_NOT_NULL(config->ignored_setting);
+    CU_ASSERT_EQUAL(load_with("-Dzookeeper.ssl.pinnedKeys=a", ""), APR_SUCCESS);
+    CU_ASSERT_PTR_NOT_NULL(config->ignored_setting);
+    config_accepted("audit.enable=true");
+    CU_ASSERT_PTR_NULL(config->ignored_setting);
 }
 
 static void other_properties_without_effect_cause_a_warning(void)
@@ -114,6 +143,7 @@ static const zk_test_t tests[] = {
     {"a protection with a pasted character is refused", a_protection_with_a_pasted_character_is_refused},
     {"a pasted character in a flag or a value is named", a_pasted_character_in_a_flag_or_a_value_is_named},
     {"a switch that is meant to be off is accepted", a_switch_that_is_meant_to_be_off_is_accepted},
+    {"a mistake that admits nobody causes a warning", a_mistake_that_admits_nobody_causes_a_warning},
     {"other properties without effect cause a warning",
      other_properties_without_effect_cause_a_warning},
     {"a protection in a script that was not read is refused",
