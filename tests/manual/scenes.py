@@ -19,6 +19,7 @@ SUPERUSER = ('DigestAuthenticationProvider.superDigest=super:' +
 
 
 def scene(*names):
+    """A name is that of a page, or PAGE#HEADING for a section whose commands need a sandbox of their own."""
     def register(function):
         SCENES.update({name if name.startswith('README') else 'docs/' + name: function for name in names})
         return function
@@ -56,7 +57,7 @@ def value(box, port, path):
 # ---- the four answers to which the README leads
 
 
-@scene('rehearsal.md')
+@scene('backup.md#Rehearse a recovery')
 def rehearsal(reader, box):
     reader.read_to('zkserver pseudo-cluster stop &&')
     box.run('zkcli -q -server localhost:2193 stat /late')
@@ -101,7 +102,7 @@ def damage_a_log(box):
         log.write(b'x')
 
 
-@scene('upgrade.md')
+@scene('maintenance.md#Rolling upgrade')
 def upgrade(reader, box):
     def replaced():
         return box.run('ls -l /proc/[0-9]*/exe 2>/dev/null', code=None).count('zkserver (deleted)')
@@ -140,7 +141,7 @@ def chinese_readme(reader, box):
     box.run('zkServer.sh stop zk/1/zoo.cfg')
 
 
-@scene('metrics.md', 'incidents.md')
+@scene('metrics.md', 'diagnosing-clients.md')
 def with_a_server(reader, box):
     standalone(box)
     box.repeat('curl -f localhost:8080/readyz')
@@ -153,7 +154,7 @@ def admin_port(reader, box):
     assert '"connections_shed"' in reader.type("curl -s -H 'Authorization: ip'")
 
 
-@scene('archive.md')
+@scene('backup.md#Archive (continuous backup)')
 def archive(reader, box):
     box.run('mkdir /mnt/archive')
     three_servers(box, reader.page.block('archive.dir'), 'archive.maxAge=2s')
@@ -281,7 +282,7 @@ def migration(reader, box):
     Load(addresses(2181), count=1, pause=0.1, timeout=40)
 
 
-@scene('logs.md')
+@scene('operations.md#Logs')
 def logs(reader, box):
     standalone(box)
 
@@ -306,7 +307,7 @@ def troubleshooting(reader, box):
     assert 'zk_max_fsynctime' in reader.try_mention('echo mntr | nc HOST 2181 | grep fsynctime', HOST='zk1')
 
 
-@scene('quotas.md')
+@scene('client-limits.md')
 def quotas(reader, box):
     standalone(box, 'enforceQuota=true')
     reader.type('zkcli -q create /app/c', code=15)

@@ -12,9 +12,22 @@ from manual.scenes import SCENES
 pytestmark = [pytest.mark.root, pytest.mark.needs('unshare', 'nsenter', 'curl', 'nc', 'openssl', 'jq')]
 
 
-@pytest.mark.parametrize('name', NAMES)
+def part_of_page(name):
+    """The section PAGE#HEADING, or PAGE without the sections that have their own scene. Line numbers are preserved."""
+    page = name.partition('#')[0]
+
+    def owner(section):
+        key = page + '#' + section.partition('\n')[0].removeprefix('## ')
+        return key if key in SCENES else page
+
+    sections = re.split(r'(?m)^(?=## )', Page(page).text)
+    assert name in map(owner, sections)
+    return Page(page, ''.join(text if owner(text) == name else '\n' * text.count('\n') for text in sections))
+
+
+@pytest.mark.parametrize('name', sorted({*NAMES, *SCENES}))
 def test_the_commands_work_as_typed(build, name):
-    reader = Reader(build, Page(name))
+    reader = Reader(build, part_of_page(name))
     if name in SCENES:
         SCENES[name](reader, reader.box)
     reader.finish()

@@ -12,7 +12,7 @@ from manual.scenes import SCENES
 PAGES = {name: Page(name) for name in NAMES}
 ANSWERS = {'a subtree was deleted': 'docs/deleted-subtree.md',
            'all disks are lost': 'docs/recovery.md#all-disks-are-lost',
-           'upgrade without downtime': 'docs/upgrade.md',
+           'upgrade without downtime': 'docs/maintenance.md#rolling-upgrade',
            'can a read be stale': 'docs/guarantees.md#can-a-read-be-stale'}
 
 
@@ -26,7 +26,7 @@ def test_every_mark_and_scene_is_for_something_in_the_manual():
         return any(mark.fits(page, command) for command in page.commands + page.mentions)
 
     assert [mark for mark in MARKS if not is_used(mark)] == []
-    assert set(SCENES) <= set(NAMES)
+    assert {name.partition('#')[0] for name in SCENES} <= set(NAMES)
 
 
 def test_every_mark_has_a_reason_or_names_a_test_that_exists():

@@ -60,6 +60,6 @@ def test_the_search_finds_the_page_of_a_task_first(site):
     cleanup.at_end(server.shutdown)
     found = {}
     for query in FIRST_RESULTS:
-        browser.open('http://127.0.0.1:%d/glossary.html?q=%s' % (server.server_port, query.replace(' ', '+')))
+        browser.open('http://127.0.0.1:%d/faq.html?q=%s' % (server.server_port, query.replace(' ', '+')))
         found[query] = browser.find('.md-search-result__link').get_attribute('pathname').lstrip('/')
     assert found == FIRST_RESULTS
