@@ -18,13 +18,13 @@ enum { RANK_CONSUMER, RANK_ROUTINE, RANK_MISTAKE };
 typedef struct found_run {
     zk_delete_run_t deletes;
     int64_t young;       /* deleted znodes that were created during the run */
+    int64_t closed_zxid; /* of the create by its session that ended it; 0: none */
     int64_t top_czxid, top_ctime_ms;
     int64_t known_ms;    /* the time from which all transactions before the run were read; 0: from the first one */
     bool has_created;    /* its session, earlier */
     bool removes_old;    /* a znode that had existed for longer than a pause */
     bool removes_named;  /* a znode without a sequence number */
     bool removes_top;
-    bool is_closed;      /* by a create of its session */
     bool is_chosen;
 } found_run_t;
 
@@ -110,7 +110,7 @@ static void merge_routine_runs(deletion_search_t *search)
     qsort(runs, (size_t)search->runs->nelts, sizeof(*runs), compare_ends);
     for (int i = 0; i < search->runs->nelts; i++) {
         found_run_t *run = runs[i];
-        const bool is_routine = run->is_closed && run->has_created && rank_of(run) == RANK_ROUTINE;
+        const bool is_routine = run->closed_zxid > 0 && run->has_created && rank_of(run) == RANK_ROUTINE;
 
         series = is_routine && run != search->next ? series + 1 : 0;
         if (series > 2) {
@@ -163,7 +163,7 @@ static void take_change(void *baton, const zk_change_t *change)
     }
     if (is_create) {
         if (deleter->run != NULL)
-            deleter->run->is_closed = true;
+            deleter->run->closed_zxid = header->zxid;
         *deleter = (deleter_t){.has_created = true};
         return;
     }
@@ -257,6 +257,13 @@ static apr_status_t collect_runs(deletion_search_t *search, int64_t first, int64
 
 /* ---- choosing ---- */
 
+/* True if RUN is the ordinary work of an application, and not a part of the deletion that ends with LAST. */
+static bool is_application(const found_run_t *run, const zk_delete_run_t *last)
+{
+    return run->has_created || is_consumer(run) ||
+           (run->closed_zxid > 0 && run->closed_zxid < last->first_zxid && run->deletes.session_id != last->session_id);
+}
+
 /* Choose RUNS[LAST] and the runs that lead up to it.  Returns the one that began first. */
 static const found_run_t *choose_from(found_run_t *const *runs, int count, int last)
 {
@@ -266,7 +273,7 @@ static const found_run_t *choose_from(found_run_t *const *runs, int count, int l
         runs[i]->is_chosen = i == last;
     for (int i = last - 1; i >= 0 && !runs[i]->removes_top && runs[i]->known_ms == first->known_ms &&
                            first->deletes.first_ms - runs[i]->deletes.last_ms < ZK_DELETION_PAUSE_MS; i--) {
-        runs[i]->is_chosen = !runs[i]->has_created && !is_consumer(runs[i]);
+        runs[i]->is_chosen = !is_application(runs[i], &runs[last]->deletes);
         if (runs[i]->is_chosen && runs[i]->deletes.first_zxid < first->deletes.first_zxid)
             first = runs[i];
     }

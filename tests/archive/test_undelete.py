@@ -161,3 +161,13 @@ def test_later_deletes_of_a_consumer_stay(server, undelete):
         consumer.delete(app.create(path))
     assert 'Later deletes, which stay: 3 znodes' in undelete(server)
     assert tree(server) == before
+
+
+def test_an_application_whose_first_write_is_a_delete_is_not_undone(server, undelete):
+    """A new Kafka controller can begin with the deletion of a topic."""
+    app, before, controller = fill(server), tree(server), Client(server)
+    controller.delete(app.create('/app/obsolete'))
+    controller.delete(controller.create('/app/temporary'))
+    delete(Client(server))
+    undelete(server)
+    assert tree(server) == before
