@@ -149,12 +149,44 @@ def test_controller_failover_with_3000_partitions(ours):
     kafka.verify('partitions')
 
 
+def stop_broker(kafka, n):
+    kafka.processes['kafka%d' % n].terminate()
+    kafka.wait_for_exit('kafka%d' % n)
+
+
 def restart_brokers(kafka, ids, settings):
     for n in ids:
-        kafka.processes['kafka%d' % n].terminate()
-        kafka.wait_for_exit('kafka%d' % n)
+        stop_broker(kafka, n)
         start_brokers(kafka, [n], settings)
         kafka.command('in-sync 3')
+
+
+@pytest.mark.long
+def test_deleted_topics_are_restored(build):
+    """Follows docs/deleted-subtree.md. Failover must then work at the next maintenance."""
+    kafka, topics = Deployment(build.server, 'kafka').start(), '/kafka/brokers/topics'
+    settings = on_zookeeper(kafka)
+    start_brokers(kafka, BROKERS, settings)
+    kafka.start_workload()
+    for replicas in 3, 2, 3:  # raises the partition epochs, which are versions of znodes
+        kafka.command('reassign %d' % replicas)
+    leader = kafka.ensemble.leader()
+    # The command fails if the workload creates a topic at the same time.
+    kafka.until(lambda: run(build.cli, '-server', leader.address, 'deleteall', topics, code=None).returncode == 0, 'the deletion')
+    assert 'records' not in kafka.children(topics)
+
+    assert 'restart every application' in run(build.tool, 'undelete', '--yes', topics, leader.config_path).stdout
+    for n in BROKERS:
+        stop_broker(kafka, n)
+    start_brokers(kafka, BROKERS, settings)
+    kafka.command('in-sync 3')
+
+    for n in BROKERS:
+        stop_broker(kafka, n)
+        kafka.command('progress')
+        start_brokers(kafka, [n], settings)
+        kafka.command('in-sync 3')
+    kafka.verify('undelete')
 
 
 def assert_protected(kafka):
