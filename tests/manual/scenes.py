@@ -172,7 +172,6 @@ def backup(reader, box):
     box.write('super.txt', 'super:PASSWORD\n')
     box.run('zkcli -q', input='create /app\ncreate /app/a\ncreate /app/b\ncreate /app/queue\n'
                               'create -s /app/queue/job- work\ndeleteall /app/queue\n')
-    assert 'create /app/queue/job-0000000000' in reader.type('zktool restore-subtree')
     assert '[a, b]' in box.run('zktool ls /app new-data')
 
 

@@ -73,12 +73,14 @@ class MachineRoom:
             run('nsenter', '-t', machine.init, '-n', 'sh', '-ec', f'ip -4 addr flush eth0; ip addr add 10.0.0.1{name[-1]}/24 dev eth0')
 
     def _shell(self, name, line):
-        if name != 'admin':
-            return [*self.machines[name].shell(), 'set -eo pipefail; umask 077; cd; ' + line]
+        """A function or variable that a page defines is known in all later shells."""
         if re.match(r'\w+(\(\) |=)', line):
             self._functions += line + '\n'
-        return ['unshare', '--mount', '--propagation', 'private', 'bash', '-c', f'set -eo pipefail; umask 077; mount --bind {self._folder}/hosts '
-                f'/etc/hosts; cd {self.home}; export HOME={self.home} PATH={self._bin}; unset http_proxy\n{self._functions}{line}']
+        if name != 'admin':
+            return [*self.machines[name].shell(), f'set -eo pipefail; umask 077; cd\n{self._functions}{line}']
+        return ['unshare', '--mount', '--propagation', 'private', 'bash', '-c',
+                f'set -eo pipefail; umask 077; mount --bind {self._folder}/hosts /etc/hosts; cd {self.home}; '
+                f'export HOME={self.home} PATH={self._bin}; unset http_proxy\n{self._functions}{line}']
 
     def run(self, name, line, password=None, code=0):
         """Types LINE at a terminal of NAME, PASSWORD at each prompt for one, and yes to each question. LINE must exit

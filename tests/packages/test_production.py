@@ -71,7 +71,7 @@ def test_the_page_works_as_typed_under_load(debs):
     install = left.pop('Install the servers')
     room.type(install)
     *start, health = left.pop('Start the ensemble')
-    printed = room.type(start, SUPER) + room.type(start[2:], SUPER, replace=('zk2', 'zk3'))
+    printed = room.type(start, SUPER) + room.type(start[1:], SUPER, replace=('zk2', 'zk3'))
     assert 'warning' not in printed and '3 voters survive the loss of 1' in printed
     room.type([health])
     room.type(left.pop('Connect clients'), 'app:of-app')

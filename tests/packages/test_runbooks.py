@@ -1,6 +1,7 @@
 """Causes each incident on the ensemble of docs/production.md, and resolves it by typing the commands of its runbook.
 
-The incidents share one ensemble, because installing it takes longer than any of them.
+The incidents share one ensemble, because installing it takes longer than any of them. Two of them are repeated on a migrated
+ensemble, which has a static server list, other paths, and no TLS, passwords or archive.
 """
 
 import contextlib
@@ -22,6 +23,8 @@ DATA = '/var/lib/paddock/default'
 FORGOTTEN, PASSWORD = 'forgotten', 'of-super'
 SUPER, APP = 'super:' + PASSWORD, 'app:of-app'
 AUTHENTICATION_FAILED, QUOTA_EXCEEDED = 5, 15
+STATIC_RETURN = 'Return to three servers with a static list'
+MIGRATED_CONFIG, MIGRATED_DATA = '/etc/zookeeper/conf/zoo.cfg', '/var/lib/zookeeper'
 
 
 @contextlib.contextmanager
@@ -52,7 +55,7 @@ def install(debs):
     room.type(SETUP['Install the servers'])
     *start, _ = SETUP['Start the ensemble']
     room.type(start, FORGOTTEN)
-    room.type(start[2:], FORGOTTEN, replace=('zk2', 'zk3'))
+    room.type(start[1:], FORGOTTEN, replace=('zk2', 'zk3'))
     cli(room, 'create /kept value')
     return room
 
@@ -76,7 +79,7 @@ def deleted_subtree(room):
     cli(room, 'deleteall /shop')
     with runbook('deleted-subtree') as section:
         wait_for(lambda: 'delete /shop ' in room.machines['zk1'].says('zktool history /shop'), "the follower's log")
-        assert 'restored in' in room.type(section('Steps'), SUPER)
+        assert 'restored in' in room.type(section('Before you begin') + section('Steps'), SUPER)
         assert '1202' in room.type(section('Verify'), SUPER)
         cli(room, 'set /shop/1 overwritten')
         room.type(section('Other cases'), SUPER, replace=('-10m', before))
@@ -149,15 +152,18 @@ def lost_quorum(room):
     three.run('systemctl stop paddock')
     room.boot('zk2')
     with runbook('lost-quorum') as section:
+        room.type(section('Before you begin'))
         await_symptoms(room, section('Symptoms'))
-        steps = section('Steps')
-        assert f'Using {DATA}' in room.type(steps)
+        (stop, *force), (compare, *restore) = section('Steps'), section('Check the archive for newer writes')
+        assert f'Using {DATA}' in room.type([stop, compare, *force])
         room.type(section('Verify'), APP)
         room.type(SETUP['Install the servers'], each=['zk2'], replace=('zk1 zk2 zk3', 'zk2'))
-        *replace, promote, health, save = section('Return to three servers')
-        room.type([*replace, promote], PASSWORD)
+        section(STATIC_RETURN)  # typed by the test of the static ensemble
+        replace, promote = section('Return to three servers with join')
+        room.type([replace, promote], PASSWORD)
         assert 'Mode: observer' in three.says('systemctl start paddock && zkserver status --wait 60')
-        room.type([promote, health, save], PASSWORD, replace=('zk2', 'zk3'))
+        room.type([promote], PASSWORD, replace=('zk2', 'zk3'))
+        room.type(section('Check the three servers'))
 
         one.run('systemctl stop paddock')
         three.add_to_config('archive.maxAge=2s')
@@ -168,8 +174,8 @@ def lost_quorum(room):
         for name in 'zk2', 'zk3':
             room.run(name, 'systemctl stop paddock')
         shutil.copytree(three.path('/mnt/paddock/archive'), one.path('/mnt/paddock/archive'), dirs_exist_ok=True)
-        assert 'Using /mnt/paddock/archive' in room.type(steps[:2])
-        room.type(section('If the archive has newer writes') + steps[2:])
+        assert 'Using /mnt/paddock/archive' in room.type([stop, compare])
+        room.type(restore + force)
         set_aside = section('If an old machine comes back')
     for name in 'zk2', 'zk3':
         room.run(name, 'systemctl start paddock')
@@ -195,3 +201,46 @@ def test_the_runbooks_work_as_typed(debs):
     for incident in lost_password, first_checks, deleted_subtree, full_tree, cannot_join, lost_quorum, lost_disks, new_addresses:
         incident(room)
         check_data(room)
+
+
+def install_migrated(debs):
+    """The account, paths and drop-in that the migration from Debian's ZooKeeper leaves."""
+    room = MachineRoom(debs, ADDRESSES)
+    for name, machine in room.machines.items():
+        machine.run('dpkg -i /root/*.deb && systemctl stop paddock && useradd -r zookeeper && '
+                    f'mkdir -p /etc/zookeeper/conf {MIGRATED_DATA} && mount -t tmpfs -o size=1T,mode=755 tmpfs {MIGRATED_DATA} && '
+                    f'echo {name[-1]} >{MIGRATED_DATA}/myid && chown zookeeper: {MIGRATED_DATA}')
+        machine.write(MIGRATED_CONFIG, f'tickTime=2000\ninitLimit=10\nsyncLimit=5\ndataDir={MIGRATED_DATA}\nclientPort=2181\n' +
+                      ''.join(f'server.{host[-1]}={host}:2888:3888\n' for host in ADDRESSES))
+        machine.run('install -D -m 644 -t /etc/systemd/system/paddock.service.d /usr/share/doc/paddock/examples/takeover.conf && '
+                    'systemctl daemon-reload && systemctl start paddock')
+    for machine in room.machines.values():
+        machine.run('zkserver status --wait 60 ' + MIGRATED_CONFIG)
+    return room
+
+
+def test_the_runbooks_work_on_a_migrated_static_ensemble(debs):
+    """zk2 loses its disk, and zk3 comes back with its old data."""
+    room, no_password = install_migrated(debs), (' --auth -', '')
+    one, two, three = room.machines.values()
+    subtree, quorum = (sections_of(Page(f'docs/{name}.md')) for name in ('deleted-subtree', 'lost-quorum'))
+    room.type(subtree['Before you begin'], replace=(CONFIG, MIGRATED_CONFIG))
+
+    cli(room, 'create -p /shop/a old')
+    cli(room, 'deleteall /shop')
+    wait_for(lambda: 'delete /shop ' in one.says('zktool history /shop ' + MIGRATED_CONFIG), "the follower's log")
+    assert 'restored in' in room.type(subtree['Steps'] + subtree['Verify'], replace=no_password)
+
+    two.run(f'systemctl stop paddock && rm -r {MIGRATED_DATA}/*')
+    three.run('systemctl stop paddock')
+    room.type(quorum['Before you begin'], replace=(f'{CONFIG} data={DATA}', f'{MIGRATED_CONFIG} data={MIGRATED_DATA}'))
+    await_symptoms(room, quorum['Symptoms'])
+    assert 'zoo.cfg.old-1' in room.type(quorum['Steps'] + quorum['Verify'], replace=no_password)
+    cli(room, 'create /kept value')
+    stop, set_aside, write_id, *start = quorum[STATIC_RETURN]
+    room.type([stop, set_aside, write_id])
+    room.type([stop, set_aside], replace=('zk2', 'zk3'))
+    room.type([write_id], replace=('2', '3'))
+    room.type(start + quorum['Check the three servers'])
+    check_data(room)
+    assert cli(room, 'get /shop/a', 'zk2').split() == ['old']
