@@ -18,6 +18,8 @@ Table = dict[str, Any]
 PAGES = {"zkserver": "zkserver.8", "zkcli": "zkcli.1", "zktool": "zktool.1"}
 SCRIPTS = {"zkserver": " zkServer.sh", "zkcli": " zkCli.sh", "zktool": ""}
 COMMON_OPTION_COMMANDS = 5  # an option of more commands than this is explained only once in the manual
+# Paragraphs that the help of many subcommands repeats. The manual has them once, with the common options.
+COMMON_DETAILS = re.compile(r" ?((?:Contacts the server of CONFIG|Exit codes: 0 success or yes|The superuser's super:PASSWORD).*)")
 
 
 def read_tables(program: Path) -> list[Table]:
@@ -120,9 +122,20 @@ def section(name: str, table: Table, common: list[Table]) -> list[str]:
     """The paragraphs about one command; its options that are in COMMON are only named."""
     forms = "\n".join(f"usage: {name} {form}".rstrip() for form in table["forms"] or [""])
     shared = ", ".join(f"`{option['names'].split()[0]}`" for option in table["options"] if option in common)
-    return [markdown(sentence(table["purpose"])), f"```text\n{forms}\n```", *paragraphs(table["details"] or ""),
+    details = COMMON_DETAILS.sub("", table["details"] or "")
+    return [markdown(sentence(table["purpose"])), f"```text\n{forms}\n```", *paragraphs(details),
             *option_table([option for option in table["options"] if option not in common]),
             *([f"[Common options](#common-options): {shared}."] if shared else []), f"```sh\n{table['examples']}```"]
+
+
+def common_details(commands: list[Table]) -> str:
+    """A table of the repeated paragraphs, and the subcommands to which each applies."""
+    names: dict[str, list[str]] = {}
+    for table in commands:
+        for text in COMMON_DETAILS.findall(table["details"] or ""):
+            names.setdefault(text, []).append(f"`{table['name']}`")
+    rows = [f"| {', '.join(users)} | {markdown(text)} |" for text, users in names.items()]
+    return "\n".join(["| subcommands | common behavior |", "|---|---|", *rows])
 
 
 def as_markdown(own: Table, commands: list[Table]) -> str:
@@ -136,7 +149,7 @@ def as_markdown(own: Table, commands: list[Table]) -> str:
         out.append(f"## {title}")
         for table in members:
             out += [f"### `{table['name']}`", *section(f"{own['name']} {table['name']}", table, common)]
-    return "\n\n".join([*out, "## Common options", *option_table(common)])
+    return "\n\n".join([*out, "## Common options", *option_table(common), common_details(commands)])
 
 
 # ---- completion ----
