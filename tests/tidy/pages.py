@@ -1,7 +1,8 @@
 """pages.py -- finds broken links between the pages of the manual.
 
 Checks the links to files and headings and the names of source files in every Markdown file, and in all other
-text files for the names of pages (docs/limits.md), which comments and scripts cite.
+text files for the names of pages (docs/limits.md), which comments and scripts cite. It also checks the pages and
+headings that messages and alerts name.
 """
 from __future__ import annotations
 
@@ -13,6 +14,8 @@ LINK = re.compile(r"\[[^\]\n]*\]\(([^)\s]+)\)")
 CITED = re.compile(r"(?<![\w/.-])docs/[\w/.-]+\.md")
 SOURCE = re.compile(r"`((?:src|tests|unix|win|installer|conf|docs)/[\w/.@-]+)`")
 HEADING = re.compile(r"^#+\s+(.*?)\s*$")
+C_TOKEN = re.compile(r"""/\*.*?\*/|'(?:[^'\\]|\\.)'|((?:"(?:[^"\\\n]|\\.)*"[\s\\]*)+)""", re.S)  # 1: adjacent strings
+RUNBOOK = re.compile(r"(?:'([^']+)' in )?(?<![\w/.-])([a-z][\w-]*\.md)\b")
 SKIPPED = (".gz", ".tar", ".png")
 
 
@@ -62,6 +65,28 @@ def check_links(checkout: Path, path: Path, text: str) -> list[tuple[int, str]]:
     return findings
 
 
+def messages(path: Path, text: str) -> list[tuple[int, str]]:
+    """(line, text) for each line of the alerts, or each string of a source file that names a page."""
+    if path.name == "alerts.yml":
+        return list(enumerate(text.splitlines(), 1))
+    if path.parts[0] != "src" or path.suffix not in (".c", ".h", ".def") or ".md" not in text:
+        return []
+    return [(text.count("\n", 0, match.start()) + 1, re.sub(r'"[\s\\]*"', "", match[1]))
+            for match in C_TOKEN.finditer(text) if ".md" in (match[1] or "")]
+
+
+def check_message(checkout: Path, message: str) -> list[str]:
+    """A message names a page as `tls.md`, and a section as `'Certificate rotation' in tls.md`."""
+    found = []
+    for heading, name in RUNBOOK.findall(message):
+        page = checkout / "docs" / name
+        if not page.exists():
+            found.append(f"names {name}, which is no page of the manual")
+        elif heading and f"# {heading}\n" not in page.read_text(encoding="utf-8"):
+            found.append(f"names '{heading}', which is no heading of {name}")
+    return found
+
+
 def findings(checkout: Path) -> list[tuple[Path, int, str]]:
     """(file, line, what is wrong) for each broken link or citation."""
     found = []
@@ -72,6 +97,7 @@ def findings(checkout: Path) -> list[tuple[Path, int, str]]:
         if path.suffix == ".md":
             found += [(path, line, what) for line, what in check_links(checkout, path, text)]
             continue
+        found += [(path, line, what) for line, message in messages(path, text) for what in check_message(checkout, message)]
         for match in CITED.finditer(text):
             if not (checkout / match.group(0)).exists():
                 found.append((path, text.count("\n", 0, match.start()) + 1,

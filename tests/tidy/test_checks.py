@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 
 from harness.processes import run
+from tidy import pages
 
 HERE = Path(__file__).parent
 BAD_C = 'int main(void) { char a[2]; a[2] = 0; return a[2]; }\n'
@@ -50,3 +51,12 @@ def test_an_error_in_a_new_file_fails_the_linter(checkout, name, text):
     if 'SKIPPED' in done.stdout:
         pytest.skip('the linter is not installed')
     assert done.returncode == 1 and name in done.stdout + done.stderr
+
+
+def test_a_message_or_alert_that_names_a_missing_page_or_heading_is_found(checkout):
+    (checkout / 'docs').mkdir()
+    (checkout / 'docs/tls.md').write_text('## Key stores\n')
+    (checkout / 'src/new.c').write_text("""f("See 'Key " "stores' in tls.md.");\nf("See 'Keys' "\n  "in tls.md.");\nf("See gone.md.");""")
+    (checkout / 'alerts.yml').write_text('runbook: tls.md\nrunbook: tls.md, or gone.md\n')
+    found = {(path.name, line) for path, line, _ in pages.findings(checkout) if path.name in ('new.c', 'alerts.yml')}
+    assert found == {('new.c', 2), ('new.c', 4), ('alerts.yml', 2)}
