@@ -172,6 +172,8 @@ def backup(reader, box):
     box.write('super.txt', 'super:PASSWORD\n')
     box.run('zkcli -q', input='create /app\ncreate /app/a\ncreate /app/b\ncreate /app/queue\n'
                               'create -s /app/queue/job- work\ndeleteall /app/queue\n')
+    reader.read_on()
+    assert '/app/queue/job-0000000000' in box.run('zktool export /app new/1')
     assert '[a, b]' in box.run('zktool ls /app new-data')
 
 
