@@ -211,7 +211,7 @@ static void WINAPI service_entry(DWORD argc, LPWSTR *argv)
     AcquireSRWLockExclusive(&service.lock);
     service.watchdog_seconds = seconds;
     service.handle = RegisterServiceCtrlHandlerExW(service.name, on_control, NULL);
-    service.status.dwServiceType = SERVICE_WIN32_OWN_PROCESS;
+    service.status.dwServiceType = PLAT_WIN_SERVICE_TYPE;
     service.events = RegisterEventSourceW(NULL, service.name);
     ReleaseSRWLockExclusive(&service.lock);
     report(SERVICE_START_PENDING, PENDING_HINT_MS);

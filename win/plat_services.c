@@ -164,11 +164,11 @@ static apr_status_t create_or_change(plat_win_door_t *door, const struct wide_se
     if (door->service == NULL) {
         door->service =
             CreateServiceW(door->manager, text->name, text->title, SERVICE_ALL_ACCESS,
-                           SERVICE_WIN32_OWN_PROCESS, start, SERVICE_ERROR_NORMAL, text->line, NULL,
+                           PLAT_WIN_SERVICE_TYPE, start, SERVICE_ERROR_NORMAL, text->line, NULL,
                            NULL, network, text->account, text->password);
         return door->service != NULL ? APR_SUCCESS : plat_win_last_error();
     }
-    if (!ChangeServiceConfigW(door->service, SERVICE_WIN32_OWN_PROCESS, start, SERVICE_ERROR_NORMAL,
+    if (!ChangeServiceConfigW(door->service, PLAT_WIN_SERVICE_TYPE, start, SERVICE_ERROR_NORMAL,
                               text->line, NULL, NULL, network, keep_account ? NULL : text->account,
                               keep_account ? NULL : text->password, text->title))
         return plat_win_last_error();
@@ -281,19 +281,36 @@ apr_status_t plat_service_start(const char *name, int within_ms, zk_note_t *note
     return rv;
 }
 
-apr_status_t plat_service_stop(const char *name, int within_ms, zk_note_t *note)
+/* Send a stop request, unless SERVICE is stopping or has stopped.  A service rejects requests early in its startup, so
+ * retry until END_MS.  Returns the system's error. */
+static DWORD request_stop(SC_HANDLE service, int64_t end_ms)
 {
     SERVICE_STATUS status;
+
+    while (!ControlService(service, SERVICE_CONTROL_STOP, &status)) {
+        DWORD error = GetLastError();
+
+        if (error != ERROR_SERVICE_CANNOT_ACCEPT_CTRL && error != ERROR_INVALID_SERVICE_CONTROL)
+            return error == ERROR_SERVICE_NOT_ACTIVE ? NO_ERROR : error;
+        if (status.dwCurrentState == SERVICE_STOP_PENDING || status.dwCurrentState == SERVICE_STOPPED)
+            break;
+        if (plat_monotonic_ms() >= end_ms)
+            return error;
+        Sleep(QUERY_PAUSE_MS);
+    }
+    return NO_ERROR;
+}
+
+apr_status_t plat_service_stop(const char *name, int within_ms, zk_note_t *note)
+{
     plat_win_door_t door;
     DWORD error = NO_ERROR;
     apr_status_t rv = plat_win_door_open(&door, name, SC_MANAGER_CONNECT,
                                          SERVICE_STOP | SERVICE_QUERY_STATUS, note);
 
-    if (rv == APR_SUCCESS && !ControlService(door.service, SERVICE_CONTROL_STOP, &status))
-        error = GetLastError();
-    /* A service that is stopping, or has stopped, needs no request. */
-    if (error != NO_ERROR && error != ERROR_SERVICE_NOT_ACTIVE &&
-        error != ERROR_SERVICE_CANNOT_ACCEPT_CTRL)
+    if (rv == APR_SUCCESS)
+        error = request_stop(door.service, plat_monotonic_ms() + within_ms);
+    if (error != NO_ERROR)
         rv = zk_note(note, plat_win_status(error), "cannot stop service '%s'", name);
     if (rv == APR_SUCCESS)
         rv = await_state(door.service, name, SERVICE_STOPPED, within_ms, note);

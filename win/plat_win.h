@@ -33,6 +33,9 @@ wchar_t *plat_win_wide_path(const char *utf8);
  * as above. */
 wchar_t *plat_win_command_line(const char *const *argv, apr_pool_t *scratch);
 
+/* The type with which a service is installed, and which its status must repeat. */
+#define PLAT_WIN_SERVICE_TYPE SERVICE_WIN32_OWN_PROCESS
+
 /* Whether this process runs as a service. */
 bool plat_win_is_service(void);
 
