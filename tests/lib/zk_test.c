@@ -141,16 +141,18 @@ const char *zk_test_dir(void)
         return test_directory;
     if (apr_temp_dir_get(&base, test_pool) != APR_SUCCESS)
         return NULL;
-    name = apr_pstrcat(test_pool, base, "/paddock-test-XXXXXX", NULL);
+    name = apr_pstrcat(test_pool, base, "/paddock-test.XXXXXX", NULL);
     /* With a drive letter, '/' separates as well and needs no escape in a configuration file. */
     for (at = name; name[0] != '\0' && name[1] == ':' && *at != '\0'; at++)
         if (*at == '\\')
             *at = '/';
-    /* mktemp reserves a unique file name; the directory replaces the file. */
+    /* mktemp chooses a random name.  The directory's name differs in one character, because Windows may keep the name
+     * of a deleted file while a virus scanner has it open. */
     if (apr_file_mktemp(&file, name, 0, test_pool) != APR_SUCCESS)
         return NULL;
     apr_file_close(file);
     apr_file_remove(name, test_pool);
+    *strrchr(name, '.') = '-';
     if (apr_dir_make(name, APR_FPROT_OS_DEFAULT, test_pool) != APR_SUCCESS)
         return NULL;
     test_directory = name;

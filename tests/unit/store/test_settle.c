@@ -63,11 +63,10 @@ static void a_read_only_log_is_accepted(void)
     CU_ASSERT_EQUAL(result.loaded.last_zxid, 9);
 }
 
-/* The sync of the log's directory fails because the directory was moved. */
+/* The sync of the log's directory fails because its path is wrong.  Windows cannot move a directory with open files. */
 static void the_next_start_knows_of_a_failed_sync(void)
 {
-    const char *dir = apr_pstrcat(zk_test_pool(), zk_test_dir(), "/logs", NULL);
-    const char *away = apr_pstrcat(zk_test_pool(), dir, ".away", NULL);
+    const char *log_dir;
     zk_store_options_t options = fixture_options();
     apr_pool_t *pool;
     zk_store_t *store;
@@ -76,14 +75,15 @@ static void the_next_start_knows_of_a_failed_sync(void)
     size_t size;
     const uint8_t *payload = fixture_payload(1, 20, &size);
 
-    options.log_dir = dir;
+    options.log_dir = apr_pstrcat(zk_test_pool(), zk_test_dir(), "/logs", NULL);
     store = fixture_open(&options, &pool);
     store->needed = NULL; /* so that the store does not follow the directory */
     CU_ASSERT_EQUAL(zk_txnlog_open(&log, store, pool), APR_SUCCESS);
     CU_ASSERT_EQUAL(zk_txnlog_append(log, 1, payload, size, NULL), APR_SUCCESS);
-    CU_ASSERT_EQUAL_FATAL(apr_file_rename(dir, away, pool), APR_SUCCESS);
+    log_dir = store->log_dir;
+    store->log_dir = apr_pstrcat(pool, log_dir, ".missing", NULL);
     CU_ASSERT_NOT_EQUAL(zk_txnlog_sync(log, &took_ns, NULL), APR_SUCCESS);
-    CU_ASSERT_EQUAL_FATAL(apr_file_rename(away, dir, pool), APR_SUCCESS);
+    store->log_dir = log_dir;
     zk_txnlog_close(log);
     CU_ASSERT_EQUAL(fixture_load(store, &result), APR_SUCCESS);
     CU_ASSERT_TRUE(result.loaded.tail_in_doubt);

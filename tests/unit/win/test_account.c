@@ -4,12 +4,14 @@
  * functions. */
 #include "win/plat_win.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #include <apr_network_io.h>
 #include <apr_time.h>
 
 #include "base/plat.h"
+#include "base/plat_inspect.h"
 #include "base/plat_service.h"
 #include "lib/zk_test.h"
 
@@ -53,6 +55,10 @@ static void a_user_gets_the_right_to_log_on_as_a_service(void)
     wchar_t name[256];
     DWORD chars = 256;
 
+    if (!plat_inspect_is_elevated(zk_test_pool())) { /* LsaOpenPolicy would deny access */
+        printf(ZK_TEST_NOT_ADMINISTRATOR);
+        return;
+    }
     CU_ASSERT_TRUE_FATAL(GetUserNameW(name, &chars));
     plat_win_add_rights = record_right;
     CU_ASSERT_EQUAL(plat_service_allow_logon(plat_win_narrow(name, zk_test_pool()), &note),
