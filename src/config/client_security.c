@@ -46,9 +46,12 @@ static zk_tls_store_t find_store(const zk_client_config_t *config, const char *n
 void zk_client_config_tls(zk_tls_settings_t *settings, const zk_client_config_t *config,
                           apr_pool_t *pool)
 {
+    const zk_tls_store_t client_key = find_store(config, "client.keyStore", false, pool);
+
     *settings = (zk_tls_settings_t){
         .prefix = "zookeeper.ssl.",
-        .key = find_store(config, "keyStore", false, pool),
+        .key = client_key.path != NULL ? client_key : find_store(config, "keyStore", false, pool),
+        .is_client_key = client_key.path != NULL,
         .trust = find_store(config, "trustStore", true, pool),
         .client_auth = ZK_TLS_AUTH_NONE,
         .protocol = zk_client_config_property(config, "zookeeper.ssl.protocol"),

@@ -18,6 +18,7 @@
 
 #include "base/host.h"
 #include "tls/inspect.h"
+#include "tls/roles.h"
 
 static const char *given(const char *value)
 {
@@ -33,7 +34,9 @@ bool zk_config_has_quorum_tls(const zk_config_t *config)
 static void say_unused(zk_config_t *config)
 {
     if (config->distributed && (given(config->quorum_ssl_key_store) != NULL ||
-                                given(config->quorum_ssl_trust_store) != NULL))
+                                given(config->quorum_ssl_trust_store) != NULL ||
+                                given(config->quorum_ssl_client_key_store) != NULL ||
+                                given(config->quorum_ssl_server_trust_store) != NULL))
         zk_config_say(config, ZK_LOG_WARN,
                       "ssl.quorum.* is prepared but not in use: servers connect without TLS until "
                       "portUnification, and after it sslQuorum, is true on all of them");
@@ -115,6 +118,14 @@ void zk_config_quorum_tls_settings(zk_tls_settings_t *settings, const zk_config_
                   .type = given(config->quorum_ssl_trust_type),
                   .password = given(config->quorum_ssl_trust_password),
                   .password_path = given(config->quorum_ssl_trust_password_path)},
+        .client_key = {.path = given(config->quorum_ssl_client_key_store),
+                       .type = given(config->quorum_ssl_client_key_type),
+                       .password = given(config->quorum_ssl_client_key_password),
+                       .password_path = given(config->quorum_ssl_client_key_password_path)},
+        .server_trust = {.path = given(config->quorum_ssl_server_trust_store),
+                         .type = given(config->quorum_ssl_server_trust_type),
+                         .password = given(config->quorum_ssl_server_trust_password),
+                         .password_path = given(config->quorum_ssl_server_trust_password_path)},
         .protocol = given(config->quorum_ssl_protocol),
         .protocols = given(config->quorum_ssl_protocols),
         .ciphersuites = given(config->quorum_ssl_ciphers),
@@ -161,34 +172,49 @@ static const char *advise_on_hosts(const zk_config_t *config, const zk_proof_t *
     return "issue one for that host, or set ssl.quorum.hostnameVerification=false on all servers";
 }
 
+/* Warn if the first certificate of CHAIN, which ROLE presents, does not match this server's line. */
+static void say_wrong_host(zk_config_t *config, const zk_tls_settings_t *settings, zk_tls_role_t role,
+                           const apr_array_header_t *chain)
+{
+    const zk_tls_description_t *own = &APR_ARRAY_IDX(chain, 0, zk_tls_description_t);
+    const char *lacking = config->quorum_ssl_verifies ? find_lacking_hosts(config, own->proof) : NULL;
+
+    if (lacking != NULL)
+        zk_config_say(config, ZK_LOG_WARN,
+                      "ssl.quorum.%s.location: the certificate in '%s' is for %s, and not for %s, the host in "
+                      "server.%" PRId64 ". Paddock servers refuse it, also where Java servers do not: %s",
+                      zk_tls_key_name(settings, role), zk_tls_key_store(settings, role)->path, own->hosts, lacking,
+                      config->server_id, advise_on_hosts(config, own->proof));
+}
+
+/* Warn that peers reject the certificate of ROLE, unless REFUSAL is NULL. */
+static void say_untrusted(zk_config_t *config, const zk_tls_settings_t *settings, zk_tls_role_t role,
+                          const char *refusal)
+{
+    if (refusal != NULL)
+        zk_config_say(config, ZK_LOG_WARN,
+                      "ssl.quorum.%s.location: servers that trust what '%s' has refuse the certificate in '%s': %s",
+                      zk_tls_key_name(settings, role), zk_tls_trust_store(settings, zk_tls_peer_role(role))->path,
+                      zk_tls_key_store(settings, role)->path, refusal);
+}
+
 /* Warn if servers with the same settings would refuse this one.  It starts all the same: theirs may be others. */
 static void say_refused(zk_config_t *config, const zk_tls_settings_t *settings)
 {
-    const zk_tls_description_t *own;
-    const char *lacking;
-    const char *refusal;
+    bool has_client_key = settings->client_key.path != NULL;
     zk_tls_report_t report;
     apr_pool_t *scratch;
 
     ZK_ASSERT(apr_pool_create(&scratch, config->pool) == APR_SUCCESS);
     zk_tls_describe(&report, config->quorum_tls, scratch);
-    own = &APR_ARRAY_IDX(report.own, 0, zk_tls_description_t);
-    lacking = config->quorum_ssl_verifies ? find_lacking_hosts(config, own->proof) : NULL;
-    refusal = report.server_refusal != NULL || settings->client_auth == ZK_TLS_AUTH_NONE
-                  ? report.server_refusal
-                  : report.client_refusal;
-    if (lacking != NULL)
-        zk_config_say(config, ZK_LOG_WARN,
-                      "ssl.quorum.keyStore.location: the certificate in '%s' is for %s, and not "
-                      "for %s, the host in "
-                      "server.%" PRId64
-                      ". Paddock servers refuse it, also where Java servers do not: %s",
-                      settings->key.path, own->hosts, lacking, config->server_id, advise_on_hosts(config, own->proof));
-    if (refusal != NULL)
-        zk_config_say(config, ZK_LOG_WARN,
-                      "ssl.quorum.keyStore.location: servers that trust what '%s' has refuse the "
-                      "certificate in '%s': %s",
-                      settings->trust.path, settings->key.path, refusal);
+    say_wrong_host(config, settings, ZK_TLS_AS_SERVER, report.own);
+    say_untrusted(config, settings, ZK_TLS_AS_SERVER, report.server_refusal);
+    if (settings->client_auth != ZK_TLS_AUTH_NONE) {
+        if (has_client_key && config->quorum_ssl_verifies_accepted)
+            say_wrong_host(config, settings, ZK_TLS_AS_CLIENT, report.client_own);
+        if (has_client_key || report.server_refusal == NULL)
+            say_untrusted(config, settings, ZK_TLS_AS_CLIENT, report.client_refusal);
+    }
     apr_pool_destroy(scratch);
 }
 

@@ -13,6 +13,7 @@
 
 #include "base/plat.h"
 #include "tls/inspect.h"
+#include "tls/roles.h"
 
 /* NULL for an empty VALUE, which is the same as none for Java. */
 static const char *given(const char *value)
@@ -129,7 +130,7 @@ static const char *find_missing_store(const zk_config_t *config)
     zk_config_tls_settings(&settings, config);
     if (settings.key.path == NULL)
         return "ssl.keyStore.location";
-    if (settings.trust.path == NULL && settings.client_auth == ZK_TLS_AUTH_NEED &&
+    if (zk_tls_trust_store(&settings, ZK_TLS_AS_SERVER)->path == NULL && settings.client_auth == ZK_TLS_AUTH_NEED &&
         zk_config_is_client_auth(config->ssl_client_auth))
         return "ssl.trustStore.location";
     return NULL;
@@ -191,6 +192,14 @@ void zk_config_tls_settings(zk_tls_settings_t *settings, const zk_config_t *conf
                   .type = given(config->ssl_trust_type),
                   .password = given(config->ssl_trust_password),
                   .password_path = given(config->ssl_trust_password_path)},
+        .client_key = {.path = given(config->ssl_client_key_store),
+                       .type = given(config->ssl_client_key_type),
+                       .password = given(config->ssl_client_key_password),
+                       .password_path = given(config->ssl_client_key_password_path)},
+        .server_trust = {.path = given(config->ssl_server_trust_store),
+                         .type = given(config->ssl_server_trust_type),
+                         .password = given(config->ssl_server_trust_password),
+                         .password_path = given(config->ssl_server_trust_password_path)},
         .protocol = given(config->ssl_protocol),
         .protocols = given(config->ssl_protocols),
         .ciphersuites = given(config->ssl_ciphers),
@@ -205,7 +214,7 @@ void zk_config_tls_settings(zk_tls_settings_t *settings, const zk_config_t *conf
         settings->trust = zk_config_trust_or_jvms(config, settings->trust);
     /* Java trusts the authorities of its system then: clients without a certificate get in, and those with one of a
      * private authority do not. */
-    if (settings->client_auth == ZK_TLS_AUTH_WANT && settings->trust.path == NULL)
+    if (settings->client_auth == ZK_TLS_AUTH_WANT && zk_tls_trust_store(settings, ZK_TLS_AS_SERVER)->path == NULL)
         settings->trusts_system = true;
 }
 
@@ -248,15 +257,16 @@ static void say_exposed(zk_config_t *config, const char *prefix, const char *key
 /* Warn if a certificate that this server shows has expired. */
 static void say_expired(zk_config_t *config, const zk_tls_settings_t *settings, const zk_tls_t *tls)
 {
-    int64_t expires_s = zk_tls_expires(tls);
+    for (zk_tls_role_t role = ZK_TLS_AS_SERVER; role < ZK_TLS_ROLES; role++) {
+        zk_tls_expiry_t expiry = zk_tls_expiry(tls, role);
 
-    if (expires_s != 0 && expires_s * 1000 <= plat_wall_ms())
-        zk_config_say(
-            config, ZK_LOG_WARN,
-            "%skeyStore.location: a certificate in '%s' has expired, and others refuse it unless "
-            "their trust store has that very one: %s",
-            settings->prefix, settings->key.path,
-            zk_tls_has_system_key(tls) ? "name the thumbprint of a new one" : "replace the file");
+        if (expiry.expires_s != 0 && expiry.expires_s * 1000 <= plat_wall_ms())
+            zk_config_say(config, ZK_LOG_WARN,
+                          "%s%s.location: a certificate in '%s' has expired, and others refuse it unless "
+                          "their trust store has that very one: %s",
+                          settings->prefix, expiry.store, zk_tls_key_store(settings, role)->path,
+                          expiry.is_system ? "name the thumbprint of a new one" : "replace the file");
+    }
 }
 
 static void say_unwise(zk_config_t *config, const zk_tls_settings_t *settings, const zk_tls_t *tls)
@@ -300,6 +310,8 @@ apr_status_t zk_config_create_tls(zk_config_t *config, zk_tls_t **tls,
     say_unwise(config, settings, *tls);
     say_exposed(config, settings->prefix, "keyStore.location", settings->key.path);
     say_exposed(config, settings->prefix, "keyStore.passwordPath", settings->key.password_path);
+    say_exposed(config, settings->prefix, "client.keyStore.location", settings->client_key.path);
+    say_exposed(config, settings->prefix, "client.keyStore.passwordPath", settings->client_key.password_path);
     apr_pool_cleanup_register(config->pool, *tls, close_tls, apr_pool_cleanup_null);
     return APR_SUCCESS;
 }

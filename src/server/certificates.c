@@ -26,7 +26,7 @@ enum { ITEMS_MAX = 4, LOOK_MS = 4000, SETTING_BYTES = 80 };
 typedef struct item {
     zk_certificates_item_t is;
     char failure[ZK_NOTE_BYTES]; /* the last one that was reported; "": none since */
-    int64_t warn_ms;             /* of its end no warning is due before, monotonic */
+    int64_t warn_ms[ZK_TLS_ROLES]; /* of its end no warning is due before, monotonic */
 } item_t;
 
 struct zk_certificates {
@@ -64,7 +64,7 @@ static void reload(item_t *item)
         "The certificates of %skeyStore.location and %strustStore.location were read again: new "
         "connections use them",
         item->is.prefix, item->is.prefix);
-    item->warn_ms = 0;
+    memset(item->warn_ms, 0, sizeof(item->warn_ms));
 }
 
 static void renew_logins(zk_certificates_t *certificates)
@@ -100,30 +100,31 @@ static void check(const item_t *item, char *setting)
         snprintf(setting, SETTING_BYTES, "%skeyStore.location", item->is.prefix);
 }
 
-static void warn_of_end(item_t *item)
+static void warn_of_end(item_t *item, zk_tls_role_t role)
 {
-    int64_t expires_ms = zk_tls_expires(item->is.tls) * 1000;
+    zk_tls_expiry_t expiry = zk_tls_expiry(item->is.tls, role);
+    int64_t expires_ms = expiry.expires_s * 1000;
     int64_t left_ms = expires_ms - plat_wall_ms();
-    const char *cure = zk_tls_has_system_key(item->is.tls)
+    const char *cure = expiry.is_system
                            ? "put the thumbprint of a new one into the configuration, and restart"
                            : "replace the file, which needs no restart";
     apr_size_t length = 0;
     apr_time_exp_t time;
     char text[40];
 
-    if (expires_ms == 0 || !zk_is_near_expiry(left_ms / 1000) || plat_monotonic_ms() < item->warn_ms)
+    if (expires_ms == 0 || !zk_is_near_expiry(left_ms / 1000) || plat_monotonic_ms() < item->warn_ms[role])
         return;
-    item->warn_ms = plat_monotonic_ms() + DAY_MS;
+    item->warn_ms[role] = plat_monotonic_ms() + DAY_MS;
     apr_time_exp_gmt(&time, apr_time_from_msec(expires_ms));
     apr_strftime(text, &length, sizeof(text), "%Y-%m-%d %H:%M", &time);
     if (left_ms > 0)
-        zk_warn("The certificate of %skeyStore.location expires on %s UTC, in %d days: %s",
-                item->is.prefix, text, (int)(left_ms / DAY_MS), cure);
+        zk_warn("The certificate of %s%s.location expires on %s UTC, in %d days: %s",
+                item->is.prefix, expiry.store, text, (int)(left_ms / DAY_MS), cure);
     else
         zk_error(
-            "The certificate of %skeyStore.location has expired on %s UTC, and others refuse it "
+            "The certificate of %s%s.location has expired on %s UTC, and others refuse it "
             "unless their trust store has that very one: %s",
-            item->is.prefix, text, cure);
+            item->is.prefix, expiry.store, text, cure);
 }
 
 /* Wait until it is time to look, or somebody asks for it; false: stop.  Publishes UNUSABLE first. */
@@ -160,7 +161,8 @@ static void run(void *baton)
             check(item, unusable);
             if (is_asked || item->is.is_automatic)
                 reload(item);
-            warn_of_end(item);
+            warn_of_end(item, ZK_TLS_AS_SERVER);
+            warn_of_end(item, ZK_TLS_AS_CLIENT);
         }
         if (certificates->config != NULL)
             renew_logins(certificates);

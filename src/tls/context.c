@@ -1,15 +1,17 @@
-/* context.c -- makes OpenSSL's context, which all connections share, of settings and the files they name.
+/* context.c -- makes OpenSSL's contexts, which all connections share, of settings and the files they name.
  *
  * Sessions are not resumed: connections live long, no known client tries, and each handshake then checks certificates
  * as they are at that time. */
 #include "tls/context.h"
 
+#include <string.h>
 #include <apr_strings.h>
 #include <openssl/err.h>
 #include <openssl/x509v3.h>
 
 #include "tls/library.h"
 #include "tls/names.h"
+#include "tls/roles.h"
 #include "tls/rules.h"
 #include "tls/stores.h"
 #include "tls/strength.h"
@@ -94,7 +96,7 @@ static STACK_OF(X509) * find_chain(const zk_tls_content_t *content, X509 *own)
     return chain;
 }
 
-/* The earliest expiry of OWN and its issuers in CHAIN, up to the first trusted issuer. */
+/* The earliest expiry of OWN and its issuers in CHAIN, up to the first issuer that CONTEXT trusts. */
 static int64_t find_expiry(const SSL_CTX *context, const X509 *own, const STACK_OF(X509) * chain)
 {
     const X509 *anchor = NULL;
@@ -109,32 +111,33 @@ static int64_t find_expiry(const SSL_CTX *context, const X509 *own, const STACK_
 }
 
 static apr_status_t use_chain(SSL_CTX *context, X509 *own, EVP_PKEY *key, STACK_OF(X509) * chain,
-                              const zk_tls_settings_t *settings, zk_note_t *note)
+                              const zk_tls_settings_t *settings, zk_tls_role_t role, zk_note_t *note)
 {
+    const char *name = zk_tls_key_name(settings, role), *path = zk_tls_key_store(settings, role)->path;
     const char *weakness = settings->allows_weak ? NULL : zk_tls_strength_check(context, own, chain);
     int level = SSL_CTX_get_security_level(context);
     bool is_used;
 
     if (weakness != NULL)
         return zk_note(note, ZK_E_CONFIG,
-                       "%skeyStore.location: a certificate in '%s' is weak (%s): replace it, or set "
+                       "%s%s.location: a certificate in '%s' is weak (%s): replace it, or set "
                        "%sallowWeakCertificates=true",
-                       settings->prefix, settings->key.path, weakness, settings->prefix);
+                       settings->prefix, name, path, weakness, settings->prefix);
     SSL_CTX_set_security_level(context, 0); /* OpenSSL's own check differs between versions */
     is_used = SSL_CTX_use_cert_and_key(context, own, key, chain, 1) == 1;
     SSL_CTX_set_security_level(context, level);
     if (is_used)
         return APR_SUCCESS;
-    return zk_note(note, ZK_E_CONFIG, "%skeyStore.location: cannot use the certificate in '%s': %s",
-                   settings->prefix, settings->key.path, zk_tls_library_error());
+    return zk_note(note, ZK_E_CONFIG, "%s%s.location: cannot use the certificate in '%s': %s",
+                   settings->prefix, name, path, zk_tls_library_error());
 }
 
-static apr_status_t use_key(SSL_CTX *context, int64_t *expires, const zk_tls_content_t *content,
+static apr_status_t use_key(zk_tls_contexts_t *contexts, zk_tls_role_t role, const zk_tls_content_t *content,
                             const zk_tls_settings_t *settings, apr_array_header_t *warnings,
                             zk_note_t *note)
 {
     const char *prefix = settings->prefix;
-    const char *path = settings->key.path;
+    const char *name = zk_tls_key_name(settings, role), *path = zk_tls_key_store(settings, role)->path;
     EVP_PKEY *key = NULL;
     X509 *own = find_own(content, &key);
     STACK_OF(X509) *chain;
@@ -142,18 +145,17 @@ static apr_status_t use_key(SSL_CTX *context, int64_t *expires, const zk_tls_con
 
     if (own == NULL)
         return zk_note(note, ZK_E_CONFIG,
-                       "%skeyStore.location: no certificate in '%s' belongs to the key", prefix,
-                       path);
+                       "%s%s.location: no certificate in '%s' belongs to the key", prefix, name, path);
     if (content->keys_count > 1)
         APR_ARRAY_PUSH(warnings, const char *) =
             apr_psprintf(warnings->pool,
-                         "%skeyStore.location: '%s' has %d keys, and only that of '%s' is used: "
+                         "%s%s.location: '%s' has %d keys, and only that of '%s' is used: "
                          "remove the others",
-                         prefix, path, content->keys_count,
+                         prefix, name, path, content->keys_count,
                          zk_tls_name_text(X509_get_subject_name(own), warnings->pool));
     chain = find_chain(content, own);
-    *expires = find_expiry(context, own, chain);
-    rv = use_chain(context, own, key, chain, settings, note);
+    contexts->expires_s[role] = find_expiry(contexts->of[zk_tls_peer_role(role)], own, chain);
+    rv = use_chain(contexts->of[role], own, key, chain, settings, role, note);
     sk_X509_free(chain);
     return rv;
 }
@@ -175,21 +177,22 @@ static apr_status_t read_separate_key(zk_tls_content_t *content, const zk_tls_se
     return rv;
 }
 
-static apr_status_t load_key(SSL_CTX *context, int64_t *expires, const zk_tls_settings_t *settings,
+static apr_status_t load_key(zk_tls_contexts_t *contexts, zk_tls_role_t role, const zk_tls_settings_t *settings,
                              apr_array_header_t *warnings, zk_note_t *note)
 {
     apr_pool_t *scratch = warnings->pool;
-    const char *name = apr_pstrcat(scratch, settings->prefix, "keyStore", NULL);
-    const char *path = settings->key_path != NULL ? settings->key_path : settings->key.path;
+    const char *name = apr_pstrcat(scratch, settings->prefix, zk_tls_key_name(settings, role), NULL);
+    const zk_tls_store_t *store = zk_tls_key_store(settings, role);
+    const char *path = settings->key_path != NULL ? settings->key_path : store->path;
     zk_tls_content_t content;
-    apr_status_t rv = zk_tls_store_read(&content, &settings->key, name, scratch, note);
+    apr_status_t rv = zk_tls_store_read(&content, store, name, scratch, note);
 
     if (rv == APR_SUCCESS && settings->key_path != NULL)
         rv = read_separate_key(&content, settings, name, scratch, note);
     if (rv == APR_SUCCESS && content.keys_count == 0)
         rv = zk_note(note, ZK_E_CONFIG, "%s.location: '%s' has no private key in it", name, path);
     if (rv == APR_SUCCESS)
-        rv = use_key(context, expires, &content, settings, warnings, note);
+        rv = use_key(contexts, role, &content, settings, warnings, note);
     zk_tls_content_free(&content);
     return rv;
 }
@@ -208,17 +211,14 @@ static void set_habits(SSL_CTX *context)
     SSL_CTX_set_dh_auto(context, 1);
 }
 
-apr_status_t zk_tls_context_create(SSL_CTX **context, int64_t *expires,
-                                   const zk_tls_settings_t *settings, apr_array_header_t *warnings,
-                                   zk_note_t *note)
+/* Create the context of ROLE without its certificate.  The caller frees it, also after a failure. */
+static apr_status_t create_context(zk_tls_contexts_t *contexts, zk_tls_role_t role, const zk_tls_settings_t *settings,
+                                   apr_array_header_t *warnings, zk_note_t *note)
 {
-    SSL_CTX *made;
+    SSL_CTX *made = SSL_CTX_new(TLS_method());
     apr_status_t rv;
 
-    *context = NULL;
-    *expires = 0;
-    zk_tls_library_start();
-    made = SSL_CTX_new(TLS_method());
+    contexts->of[role] = made;
     if (made == NULL)
         return zk_note(note, APR_EGENERAL, "cannot start OpenSSL: %s", zk_tls_library_error());
     set_habits(made);
@@ -226,13 +226,52 @@ apr_status_t zk_tls_context_create(SSL_CTX **context, int64_t *expires,
         SSL_CTX_set_security_level(made, 0);
     zk_tls_verify_install(made);
     rv = zk_tls_rules_apply(made, settings, warnings, note);
-    if (rv == APR_SUCCESS)
-        rv = zk_tls_trust_load(made, settings, warnings, note);
-    if (rv == APR_SUCCESS && settings->key.path != NULL)
-        rv = load_key(made, expires, settings, warnings, note);
-    if (rv == APR_SUCCESS)
-        *context = made;
-    else
-        SSL_CTX_free(made);
+    return rv == APR_SUCCESS ? zk_tls_trust_load(made, settings, role, warnings, note) : rv;
+}
+
+/* Both roles warn about the settings that they share. */
+static void remove_duplicates(apr_array_header_t *warnings)
+{
+    const char **texts = (const char **)(void *)warnings->elts;
+    int count = 0;
+
+    for (int i = 0; i < warnings->nelts; i++) {
+        int k = 0;
+
+        while (k < count && strcmp(texts[k], texts[i]) != 0)
+            k++;
+        if (k == count)
+            texts[count++] = texts[i];
+    }
+    warnings->nelts = count;
+}
+
+apr_status_t zk_tls_contexts_create(zk_tls_contexts_t *contexts, const zk_tls_settings_t *settings,
+                                    apr_array_header_t *warnings, zk_note_t *note)
+{
+    bool is_shared = settings->client_key.path == NULL && settings->server_trust.path == NULL;
+    zk_tls_role_t last = is_shared ? ZK_TLS_AS_SERVER : ZK_TLS_AS_CLIENT;
+    apr_status_t rv = APR_SUCCESS;
+
+    memset(contexts, 0, sizeof(*contexts));
+    zk_tls_library_start();
+    for (zk_tls_role_t role = ZK_TLS_AS_SERVER; rv == APR_SUCCESS && role <= last; role++)
+        rv = create_context(contexts, role, settings, warnings, note);
+    if (is_shared)
+        contexts->of[ZK_TLS_AS_CLIENT] = contexts->of[ZK_TLS_AS_SERVER];
+    for (zk_tls_role_t role = ZK_TLS_AS_SERVER; rv == APR_SUCCESS && role <= last; role++)
+        if (zk_tls_key_store(settings, role)->path != NULL)
+            rv = load_key(contexts, role, settings, warnings, note);
+    remove_duplicates(warnings);
+    if (rv != APR_SUCCESS)
+        zk_tls_contexts_free(contexts);
     return rv;
+}
+
+void zk_tls_contexts_free(zk_tls_contexts_t *contexts)
+{
+    if (contexts->of[ZK_TLS_AS_CLIENT] != contexts->of[ZK_TLS_AS_SERVER])
+        SSL_CTX_free(contexts->of[ZK_TLS_AS_CLIENT]);
+    SSL_CTX_free(contexts->of[ZK_TLS_AS_SERVER]);
+    memset(contexts, 0, sizeof(*contexts));
 }

@@ -9,6 +9,7 @@
 #include "base/buffer.h"
 #include "base/utf8.h"
 #include "tls/names.h"
+#include "tls/roles.h"
 #include "tls/stores.h"
 
 enum { SENTENCE_BYTES_MAX = 1000 };
@@ -16,6 +17,16 @@ enum { SENTENCE_BYTES_MAX = 1000 };
 static const char *prefix_of(const zk_tls_side_t *side)
 {
     return side->tls->settings.prefix;
+}
+
+static zk_tls_role_t role_of(const zk_tls_side_t *side)
+{
+    return side->is_accepted ? ZK_TLS_AS_SERVER : ZK_TLS_AS_CLIENT;
+}
+
+static const char *trust_name_of(const zk_tls_side_t *side)
+{
+    return zk_tls_trust_name(&side->tls->settings, role_of(side));
 }
 
 /* A stranger's certificate may have names of any length. */
@@ -114,9 +125,9 @@ static void explain_reason(zk_tls_side_t *side, int number, const char *reason)
     case SSL_R_PEER_DID_NOT_RETURN_A_CERTIFICATE:
         zk_tls_explain(side,
                        "the client showed no certificate, and %s%s; a Java program "
-                       "shows none that no authority in %strustStore.location has issued",
+                       "shows none that no authority in %s%s.location has issued",
                        cause != NULL ? "" : prefix_of(side),
-                       cause != NULL ? cause : "clientAuth is need", prefix_of(side));
+                       cause != NULL ? cause : "clientAuth is need", prefix_of(side), trust_name_of(side));
         break;
     case SSL_R_SSLV3_ALERT_BAD_CERTIFICATE:
     case SSL_R_SSLV3_ALERT_UNSUPPORTED_CERTIFICATE:
@@ -159,7 +170,8 @@ void zk_tls_explain_error(zk_tls_side_t *side)
     const char *reason;
 
     if (ERR_GET_LIB(error) == ERR_LIB_USER) { /* of signer.c */
-        zk_tls_explain(side, "%skeyStore.location: %s", prefix_of(side), words);
+        zk_tls_explain(side, "%s%s.location: %s", prefix_of(side), zk_tls_key_name(&side->tls->settings, role_of(side)),
+                       words);
         ERR_clear_error();
         return;
     }
@@ -217,10 +229,10 @@ void zk_tls_explain_refusal(zk_tls_side_t *side, X509_STORE_CTX *check)
     case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
     case X509_V_ERR_CERT_UNTRUSTED:
         zk_tls_explain(side,
-                       "the %s's certificate '%s' was issued by '%s', which %strustStore.location "
+                       "the %s's certificate '%s' was issued by '%s', which %s%s.location "
                        "does not have",
                        who, subject, zk_tls_name_text(X509_get_issuer_name(certificate), pool),
-                       prefix_of(side));
+                       prefix_of(side), trust_name_of(side));
         break;
     case X509_V_ERR_EE_KEY_TOO_SMALL:
     case X509_V_ERR_CA_KEY_TOO_SMALL:

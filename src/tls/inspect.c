@@ -5,6 +5,7 @@
 
 #include "tls/context.h"
 #include "tls/names.h"
+#include "tls/roles.h"
 #include "tls/side.h"
 #include "tls/trust.h"
 
@@ -29,43 +30,46 @@ static void describe(apr_array_header_t *list, const X509 *certificate)
     apr_pool_cleanup_register(list->pool, one->proof, release_proof, apr_pool_cleanup_null);
 }
 
-/* What the check of the other side would say to the certificate of CONTEXT, which shows it for PURPOSE. */
-static const char *refusal(SSL_CTX *context, const char *purpose)
+/* Why a peer with the same CONTEXTS would reject the certificate of ROLE; NULL: it would not, or there is none. */
+static const char *refusal(const zk_tls_contexts_t *contexts, zk_tls_role_t role)
 {
-    X509_STORE_CTX *check = X509_STORE_CTX_new();
+    const SSL_CTX *peer = contexts->of[zk_tls_peer_role(role)];
+    X509 *own = SSL_CTX_get0_certificate(contexts->of[role]);
+    X509_STORE_CTX *check;
     STACK_OF(X509) *chain = NULL;
     const char *text = NULL;
 
-    SSL_CTX_get0_chain_certs(context, &chain);
-    X509_STORE_CTX_init(check, SSL_CTX_get_cert_store(context), SSL_CTX_get0_certificate(context),
-                        chain);
-    X509_STORE_CTX_set_default(check, purpose);
-    if (!zk_tls_trust_verify(context, check))
+    if (own == NULL)
+        return NULL;
+    check = X509_STORE_CTX_new();
+    SSL_CTX_get0_chain_certs(contexts->of[role], &chain);
+    X509_STORE_CTX_init(check, SSL_CTX_get_cert_store(peer), own, chain);
+    X509_STORE_CTX_set_default(check, role == ZK_TLS_AS_SERVER ? "ssl_server" : "ssl_client");
+    if (!zk_tls_trust_verify(peer, check))
         text = X509_verify_cert_error_string(X509_STORE_CTX_get_error(check));
     X509_STORE_CTX_free(check);
     ERR_clear_error();
     return text;
 }
 
-static void describe_own(zk_tls_report_t *report, SSL_CTX *context)
+static void describe_own(apr_array_header_t *list, const zk_tls_contexts_t *contexts, zk_tls_role_t role)
 {
+    SSL_CTX *context = contexts->of[role];
     X509 *own = SSL_CTX_get0_certificate(context);
     STACK_OF(X509) *chain = NULL;
     const X509 *anchor = NULL;
 
     if (own == NULL)
         return;
-    describe(report->own, own);
+    describe(list, own);
     SSL_CTX_get0_chain_certs(context, &chain);
     for (int i = 0; anchor == NULL && i < sk_X509_num(chain); i++) {
-        anchor = zk_tls_trust_anchor(context, sk_X509_value(chain, i));
-        describe(report->own, anchor != NULL ? anchor : sk_X509_value(chain, i));
+        anchor = zk_tls_trust_anchor(contexts->of[zk_tls_peer_role(role)], sk_X509_value(chain, i));
+        describe(list, anchor != NULL ? anchor : sk_X509_value(chain, i));
     }
-    report->server_refusal = refusal(context, "ssl_server");
-    report->client_refusal = refusal(context, "ssl_client");
 }
 
-static void describe_trusted(zk_tls_report_t *report, SSL_CTX *context)
+static void describe_trusted(apr_array_header_t *list, SSL_CTX *context)
 {
     STACK_OF(X509_OBJECT) *all = X509_STORE_get0_objects(SSL_CTX_get_cert_store(context));
 
@@ -73,35 +77,42 @@ static void describe_trusted(zk_tls_report_t *report, SSL_CTX *context)
         const X509 *certificate = X509_OBJECT_get0_X509(sk_X509_OBJECT_value(all, i));
 
         if (certificate != NULL)
-            describe(report->trusted, certificate);
+            describe(list, certificate);
     }
 }
 
-static void describe_all(zk_tls_report_t *report, SSL_CTX *context,
+static void describe_all(zk_tls_report_t *report, const zk_tls_contexts_t *contexts, const zk_tls_settings_t *settings,
                          const apr_array_header_t *warnings, apr_pool_t *pool)
 {
     *report = (zk_tls_report_t){.own = apr_array_make(pool, 2, sizeof(zk_tls_description_t)),
                                 .trusted = apr_array_make(pool, 2, sizeof(zk_tls_description_t)),
+                                .client_own = apr_array_make(pool, 2, sizeof(zk_tls_description_t)),
+                                .server_trusted = apr_array_make(pool, 2, sizeof(zk_tls_description_t)),
+                                .server_refusal = refusal(contexts, ZK_TLS_AS_SERVER),
+                                .client_refusal = refusal(contexts, ZK_TLS_AS_CLIENT),
                                 .warnings = warnings};
-    describe_own(report, context);
-    describe_trusted(report, context);
+    describe_own(report->own, contexts, ZK_TLS_AS_SERVER);
+    describe_trusted(report->trusted, contexts->of[ZK_TLS_AS_CLIENT]);
+    if (settings->client_key.path != NULL)
+        describe_own(report->client_own, contexts, ZK_TLS_AS_CLIENT);
+    if (settings->server_trust.path != NULL)
+        describe_trusted(report->server_trusted, contexts->of[ZK_TLS_AS_SERVER]);
 }
 
 void zk_tls_describe(zk_tls_report_t *report, const zk_tls_t *tls, apr_pool_t *pool)
 {
-    describe_all(report, tls->context, tls->warnings, pool);
+    describe_all(report, &tls->contexts, &tls->settings, tls->warnings, pool);
 }
 
 apr_status_t zk_tls_inspect(zk_tls_report_t *report, const zk_tls_settings_t *settings,
                             apr_pool_t *pool, zk_note_t *note)
 {
     apr_array_header_t *warnings = apr_array_make(pool, 2, sizeof(const char *));
-    SSL_CTX *context;
-    int64_t expires;
-    apr_status_t rv = zk_tls_context_create(&context, &expires, settings, warnings, note);
+    zk_tls_contexts_t contexts;
+    apr_status_t rv = zk_tls_contexts_create(&contexts, settings, warnings, note);
 
     if (rv == APR_SUCCESS)
-        describe_all(report, context, warnings, pool);
-    SSL_CTX_free(context);
+        describe_all(report, &contexts, settings, warnings, pool);
+    zk_tls_contexts_free(&contexts);
     return rv;
 }

@@ -17,8 +17,9 @@ typedef struct zk_tls_report {
     apr_array_header_t
         *own; /* of zk_tls_description_t: the certificate that is shown, and those above it */
     apr_array_header_t *trusted; /* the same of the trust store */
-    /* Why a peer with the same trust store would refuse our certificate, as that of a server and of a client; NULL: it
-     * accepts it. */
+    apr_array_header_t *client_own, *server_trusted; /* the same of the stores for one role; empty: not set */
+    /* Why a peer with the same trust stores would refuse our certificate, as that of a server and of a client; NULL:
+     * it accepts it. */
     const char *server_refusal, *client_refusal;
     const apr_array_header_t
         *warnings; /* of const char *: what is unwise or left out, each with its key */
@@ -38,7 +39,14 @@ apr_status_t zk_tls_check(zk_tls_t *tls, zk_note_t *note);
 /* Does STORE, which has a path, name a store of Windows (system_store.h) instead of a file? */
 bool zk_tls_is_system_store(const zk_tls_store_t *store);
 
-/* Is the own certificate of TLS one from such a store?  It is then not read again. */
-bool zk_tls_has_system_key(const zk_tls_t *tls);
+typedef struct zk_tls_expiry {
+    const char *store; /* its name in the settings, after the prefix: "keyStore" or "client.keyStore" */
+    int64_t expires_s; /* as zk_tls_expires */
+    bool is_system;    /* it is a store of Windows, which is not read again */
+} zk_tls_expiry_t;
+
+/* The expiry of ROLE's certificate.  EXPIRES_S is 0 if TLS is NULL or has none, and for a client that shares the
+ * server's key store, so that a loop over the roles reports each store once. */
+zk_tls_expiry_t zk_tls_expiry(const zk_tls_t *tls, zk_tls_role_t role);
 
 #endif

@@ -12,14 +12,14 @@ typedef struct zk_tls_pair {
     const char *key, *certificate;
 } zk_tls_pair_t;
 
-typedef enum zk_tls_role {
+typedef enum zk_tls_usage {
     ZK_TLS_AUTHORITY, /* may issue others */
     ZK_TLS_SERVER,    /* accepts connections, and opens them to other servers */
     ZK_TLS_CLIENT
-} zk_tls_role_t;
+} zk_tls_usage_t;
 
 typedef struct zk_tls_request {
-    zk_tls_role_t role;
+    zk_tls_usage_t role;
     const char *common_name;
     const char *organization; /* NULL: none */
     const char *const *hosts; /* names and addresses in digits, ended by NULL; NULL: none */

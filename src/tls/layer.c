@@ -43,7 +43,7 @@ static apr_status_t start_tls(zk_tls_side_t *side, const char *name)
 
     BIO_set_data(bio, side);
     apr_thread_mutex_lock(tls->lock);
-    side->ssl = SSL_new(tls->context);
+    side->ssl = SSL_new(tls->contexts.of[name == NULL ? ZK_TLS_AS_SERVER : ZK_TLS_AS_CLIENT]);
     apr_thread_mutex_unlock(tls->lock);
     SSL_set_bio(side->ssl, bio, bio);
     SSL_set_app_data(side->ssl, side);

@@ -9,6 +9,7 @@
 #include <openssl/ssl.h>
 
 #include "base/buffer.h"
+#include "tls/context.h"
 #include "tls/published.h"
 #include "tls/stamp.h"
 #include "tls/tls.h"
@@ -32,8 +33,7 @@ struct zk_tls {
     zk_tls_stamp_t checked;        /* the same for zk_tls_check */
     bool is_unusable;              /* that check has failed */
     apr_thread_mutex_t *lock;      /* of all below */
-    SSL_CTX *context;
-    int64_t expires;
+    zk_tls_contexts_t contexts;
 };
 
 /* Bytes that tell a TLS record from other protocols. */

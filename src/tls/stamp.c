@@ -8,7 +8,9 @@ void zk_tls_stamp_take(zk_tls_stamp_t *stamp, const zk_tls_settings_t *settings,
 {
     const char *const paths[ZK_TLS_FILES] = {settings->key.path, settings->key.password_path,
                                              settings->key_path, settings->trust.path,
-                                             settings->trust.password_path};
+                                             settings->trust.password_path,
+                                             settings->client_key.path, settings->client_key.password_path,
+                                             settings->server_trust.path, settings->server_trust.password_path};
 
     memset(stamp, 0, sizeof(*stamp));
     for (int i = 0; i < ZK_TLS_FILES; i++) {

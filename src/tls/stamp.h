@@ -7,7 +7,7 @@
 
 #include "tls/tls.h"
 
-enum { ZK_TLS_FILES = 5 };
+enum { ZK_TLS_FILES = 9 };
 
 /* What identifies the content of each file: a missing one has zeros. */
 typedef struct zk_tls_stamp {

@@ -6,6 +6,7 @@
 
 #include "tls/context.h"
 #include "tls/inspect.h"
+#include "tls/roles.h"
 #include "tls/side.h"
 
 enum { READS_MAX = 3 };
@@ -38,6 +39,8 @@ static void copy_settings(zk_tls_settings_t *copy, const zk_tls_settings_t *sett
     copy_text(&copy->client_auth_cause, pool);
     copy_store(&copy->key, pool);
     copy_store(&copy->trust, pool);
+    copy_store(&copy->client_key, pool);
+    copy_store(&copy->server_trust, pool);
     copy_text(&copy->key_path, pool);
     copy_text(&copy->protocol, pool);
     copy_text(&copy->protocols, pool);
@@ -56,7 +59,7 @@ static void init_layer(zk_tls_layer_t *layer, zk_tls_t *tls, bool may_be_plain, 
 
 /* Read the files, and again if they have changed meanwhile: a key and its certificate may be exchanged one after the
  * other. */
-static apr_status_t load(SSL_CTX **context, int64_t *expires, zk_tls_t *tls, zk_note_t *note)
+static apr_status_t load(zk_tls_contexts_t *contexts, zk_tls_t *tls, zk_note_t *note)
 {
     zk_tls_stamp_t after;
     apr_array_header_t *warnings;
@@ -69,11 +72,11 @@ static apr_status_t load(SSL_CTX **context, int64_t *expires, zk_tls_t *tls, zk_
     for (int reads = 1; !is_stable; reads++) {
         apr_array_clear(warnings);
         zk_tls_stamp_take(&tls->stamp, &tls->settings, scratch);
-        rv = zk_tls_context_create(context, expires, &tls->settings, warnings, note);
+        rv = zk_tls_contexts_create(contexts, &tls->settings, warnings, note);
         zk_tls_stamp_take(&after, &tls->settings, scratch);
         is_stable = reads == READS_MAX || zk_tls_stamp_is_equal(&tls->stamp, &after);
         if (!is_stable)
-            SSL_CTX_free(*context);
+            zk_tls_contexts_free(contexts);
     }
     if (tls->warnings == NULL) {
         tls->warnings = apr_array_copy(tls->pool, warnings);
@@ -101,7 +104,7 @@ apr_status_t zk_tls_create(zk_tls_t **made, const zk_tls_settings_t *settings, z
     init_layer(&tls->framed_or_plain, tls, true, true);
     rv = apr_thread_mutex_create(&tls->lock, APR_THREAD_MUTEX_DEFAULT, pool);
     if (rv == APR_SUCCESS)
-        rv = load(&tls->context, &tls->expires, tls, note);
+        rv = load(&tls->contexts, tls, note);
     if (rv != APR_SUCCESS) {
         apr_pool_destroy(pool);
         return rv;
@@ -126,7 +129,7 @@ void zk_tls_destroy(zk_tls_t *tls)
     if (tls == NULL)
         return;
     zk_tls_published_destroy(tls->published);
-    SSL_CTX_free(tls->context);
+    zk_tls_contexts_free(&tls->contexts);
     BIO_meth_free(tls->socket_method);
     apr_pool_destroy(tls->pool);
 }
@@ -148,19 +151,23 @@ const zk_layer_t *zk_tls_framed_layer(const zk_tls_t *tls, bool may_be_plain)
     return may_be_plain ? &tls->framed_or_plain.functions : &tls->framed.functions;
 }
 
-int64_t zk_tls_expires(const zk_tls_t *tls)
+zk_tls_expiry_t zk_tls_expiry(const zk_tls_t *tls, zk_tls_role_t role)
 {
-    int64_t expires;
+    zk_tls_expiry_t expiry = {.store = ""};
 
+    if (tls == NULL || (role == ZK_TLS_AS_SERVER ? tls->settings.key.path : tls->settings.client_key.path) == NULL)
+        return expiry;
+    expiry.store = zk_tls_key_name(&tls->settings, role);
+    expiry.is_system = zk_tls_is_system_store(zk_tls_key_store(&tls->settings, role));
     apr_thread_mutex_lock(tls->lock);
-    expires = tls->expires;
+    expiry.expires_s = tls->contexts.expires_s[role];
     apr_thread_mutex_unlock(tls->lock);
-    return expires;
+    return expiry;
 }
 
-bool zk_tls_has_system_key(const zk_tls_t *tls)
+int64_t zk_tls_expires(const zk_tls_t *tls)
 {
-    return tls->settings.key.path != NULL && zk_tls_is_system_store(&tls->settings.key);
+    return zk_tls_expiry(tls, ZK_TLS_AS_SERVER).expires_s;
 }
 
 /* ---- reloading ---- */
@@ -179,18 +186,15 @@ static bool are_changed(const zk_tls_t *tls)
 apr_status_t zk_tls_check(zk_tls_t *tls, zk_note_t *note)
 {
     apr_status_t rv = APR_SUCCESS;
-    SSL_CTX *context = NULL;
+    zk_tls_contexts_t contexts = {.of = {NULL}};
     zk_tls_stamp_t stamp;
     apr_pool_t *scratch;
-    int64_t expires;
 
     ZK_ASSERT(apr_pool_create_unmanaged_ex(&scratch, zk_pool_abort, NULL) == APR_SUCCESS);
     zk_tls_stamp_take(&stamp, &tls->settings, scratch);
     if (tls->is_unusable || !zk_tls_stamp_is_equal(&stamp, &tls->checked))
-        rv = zk_tls_context_create(&context, &expires, &tls->settings,
-                                   apr_array_make(scratch, 2, sizeof(const char *)), note);
-    if (rv == APR_SUCCESS)
-        SSL_CTX_free(context);
+        rv = zk_tls_contexts_create(&contexts, &tls->settings, apr_array_make(scratch, 2, sizeof(const char *)), note);
+    zk_tls_contexts_free(&contexts);
     apr_pool_destroy(scratch);
     if (rv == APR_SUCCESS && tls->is_unusable) /* corrected permissions do not change the stamp */
         memset(&tls->stamp, 0, sizeof(tls->stamp));
@@ -201,22 +205,19 @@ apr_status_t zk_tls_check(zk_tls_t *tls, zk_note_t *note)
 
 apr_status_t zk_tls_reload(zk_tls_t *tls, bool *has_changed, zk_note_t *note)
 {
-    SSL_CTX *context;
-    SSL_CTX *former;
-    int64_t expires;
+    zk_tls_contexts_t contexts, former;
     apr_status_t rv;
 
     *has_changed = are_changed(tls);
     if (!*has_changed)
         return APR_SUCCESS;
-    rv = load(&context, &expires, tls, note);
+    rv = load(&contexts, tls, note);
     if (rv != APR_SUCCESS)
         return rv;
     apr_thread_mutex_lock(tls->lock);
-    former = tls->context;
-    tls->context = context;
-    tls->expires = expires;
+    former = tls->contexts;
+    tls->contexts = contexts;
     apr_thread_mutex_unlock(tls->lock);
-    SSL_CTX_free(former);
+    zk_tls_contexts_free(&former);
     return APR_SUCCESS;
 }

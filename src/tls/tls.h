@@ -23,6 +23,9 @@ typedef enum zk_tls_client_auth {
     ZK_TLS_AUTH_NONE
 } zk_tls_client_auth_t;
 
+/* A server accepts a connection, and a client opens it.  See roles.h. */
+typedef enum zk_tls_role { ZK_TLS_AS_SERVER, ZK_TLS_AS_CLIENT, ZK_TLS_ROLES } zk_tls_role_t;
+
 /* A file with certificates, and perhaps a key. */
 typedef struct zk_tls_store {
     const char *path;          /* NULL: none */
@@ -34,6 +37,9 @@ typedef struct zk_tls_store {
 typedef struct zk_tls_settings {
     const char *prefix;        /* of the keys that messages name: "ssl.", "ssl.quorum." */
     zk_tls_store_t key, trust; /* a server needs KEY */
+    zk_tls_store_t client_key;   /* if it has a path, it replaces KEY when connecting */
+    zk_tls_store_t server_trust; /* if it has a path, it replaces TRUST when accepting */
+    bool is_client_key;          /* for messages of a command that only connects: KEY is from client.keyStore.* */
     const char *key_path; /* a PEM file with the key, where KEY has certificates only; NULL: none */
     const char *protocol; /* "TLSv1.2"; NULL: 1.2 and 1.3 */
     const char *protocols; /* exactly these, separated by commas; NULL: by PROTOCOL */
@@ -81,7 +87,7 @@ const zk_layer_t *zk_tls_framed_layer(const zk_tls_t *tls, bool may_be_plain);
  * stay in use, and the next call does nothing until a file changes again.  One call at a time. */
 apr_status_t zk_tls_reload(zk_tls_t *tls, bool *has_changed, zk_note_t *note);
 
-/* Seconds since 1970 at which the first certificate of our own chain expires; 0: none is shown. */
+/* Seconds since 1970 at which the first certificate of the chain in KEY expires; 0: none is shown. */
 int64_t zk_tls_expires(const zk_tls_t *tls);
 
 #endif

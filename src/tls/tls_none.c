@@ -106,8 +106,9 @@ bool zk_tls_is_system_store(const zk_tls_store_t *store)
     return false;
 }
 
-bool zk_tls_has_system_key(const zk_tls_t *tls)
+zk_tls_expiry_t zk_tls_expiry(const zk_tls_t *tls, zk_tls_role_t role)
 {
     (void)tls;
-    return false;
+    (void)role;
+    return (zk_tls_expiry_t){.store = ""};
 }

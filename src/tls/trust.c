@@ -16,6 +16,7 @@
 #include "base/plat.h"
 #include "tls/library.h"
 #include "tls/names.h"
+#include "tls/roles.h"
 #include "tls/stores.h"
 #include "tls/strength.h"
 
@@ -192,38 +193,39 @@ static const char *name_those(const zk_tls_content_t *content, bool (*fault)(con
                      : apr_psprintf(pool, "'%s' and %d more", first, more);
 }
 
-static void warn(const zk_tls_content_t *content, const zk_tls_settings_t *settings,
+static void warn(const zk_tls_content_t *content, const zk_tls_settings_t *settings, zk_tls_role_t role,
                  apr_array_header_t *warnings)
 {
+    const char *name = zk_tls_trust_name(settings, role), *path = zk_tls_trust_store(settings, role)->path;
     const char *expired = name_those(content, has_expired, warnings->pool);
     const char *weak = name_those(content, is_weak, warnings->pool);
 
     if (expired != NULL && !settings->trusts_system)
         APR_ARRAY_PUSH(warnings, const char *) = apr_psprintf(
             warnings->pool,
-            "%strustStore.location: '%s' has expired certificates (%s), which are trusted all the "
+            "%s%s.location: '%s' has expired certificates (%s), which are trusted all the "
             "same, as in Java: replace or remove them",
-            settings->prefix, settings->trust.path, expired);
+            settings->prefix, name, path, expired);
     if (weak != NULL && !settings->allows_weak)
         APR_ARRAY_PUSH(warnings, const char *) = apr_psprintf(
             warnings->pool,
-            "%strustStore.location: '%s' has certificates with weak keys (%s), and who depends on "
+            "%s%s.location: '%s' has certificates with weak keys (%s), and who depends on "
             "them is refused: replace them, or set %sallowWeakCertificates=true",
-            settings->prefix, settings->trust.path, weak, settings->prefix);
+            settings->prefix, name, path, weak, settings->prefix);
 }
 
-static apr_status_t load_file(SSL_CTX *context, const zk_tls_settings_t *settings,
+static apr_status_t load_file(SSL_CTX *context, const zk_tls_settings_t *settings, zk_tls_role_t role,
                               apr_array_header_t *warnings, zk_note_t *note)
 {
-    const char *name = apr_pstrcat(warnings->pool, settings->prefix, "trustStore", NULL);
+    const char *name = apr_pstrcat(warnings->pool, settings->prefix, zk_tls_trust_name(settings, role), NULL);
+    const zk_tls_store_t *file = zk_tls_trust_store(settings, role);
     X509_STORE *store = SSL_CTX_get_cert_store(context);
     zk_tls_content_t content;
     apr_status_t rv =
-        zk_tls_store_read_trusted(&content, &settings->trust, name, warnings->pool, note);
+        zk_tls_store_read_trusted(&content, file, name, warnings->pool, note);
 
     if (rv == APR_SUCCESS && sk_X509_num(content.certificates) == 0)
-        rv = zk_note(note, ZK_E_CONFIG, "%s.location: '%s' has no certificate in it", name,
-                     settings->trust.path);
+        rv = zk_note(note, ZK_E_CONFIG, "%s.location: '%s' has no certificate in it", name, file->path);
     if (rv == APR_SUCCESS) {
         for (int i = 0; i < sk_X509_num(content.certificates); i++)
             X509_STORE_add_cert(store, sk_X509_value(content.certificates, i));
@@ -231,7 +233,7 @@ static apr_status_t load_file(SSL_CTX *context, const zk_tls_settings_t *setting
             X509_STORE_add_crl(store, sk_X509_CRL_value(content.lists, i));
         compare_authorities(context, &content);
         name_authorities(context, &content);
-        warn(&content, settings, warnings);
+        warn(&content, settings, role, warnings);
     }
     zk_tls_content_free(&content);
     ERR_clear_error();
@@ -247,7 +249,7 @@ static void trust_system(void *context, const unsigned char *der, size_t size)
     X509_free(authority);
 }
 
-apr_status_t zk_tls_trust_load(SSL_CTX *context, const zk_tls_settings_t *settings,
+apr_status_t zk_tls_trust_load(SSL_CTX *context, const zk_tls_settings_t *settings, zk_tls_role_t role,
                                apr_array_header_t *warnings, zk_note_t *note)
 {
     X509_STORE *store = SSL_CTX_get_cert_store(context);
@@ -261,9 +263,9 @@ apr_status_t zk_tls_trust_load(SSL_CTX *context, const zk_tls_settings_t *settin
         plat_trusted_each(trust_system, context);
         ERR_clear_error();
     }
-    if (settings->trust.path != NULL)
-        return load_file(context, settings, warnings, note);
-    if (!settings->trusts_system && settings->client_auth != ZK_TLS_AUTH_NONE)
+    if (zk_tls_trust_store(settings, role)->path != NULL)
+        return load_file(context, settings, role, warnings, note);
+    if (role == ZK_TLS_AS_SERVER && !settings->trusts_system && settings->client_auth != ZK_TLS_AUTH_NONE)
         return zk_note(note, ZK_E_CONFIG,
                        "%strustStore.location is not set, so that no certificate could be "
                        "accepted; name a file with the "

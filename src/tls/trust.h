@@ -11,7 +11,7 @@
 
 /* Let CONTEXT trust what SETTINGS name, which have to live as long as it is used.  Adds to WARNINGS, whose pool is
  * also scratch. */
-apr_status_t zk_tls_trust_load(SSL_CTX *context, const zk_tls_settings_t *settings,
+apr_status_t zk_tls_trust_load(SSL_CTX *context, const zk_tls_settings_t *settings, zk_tls_role_t role,
                                apr_array_header_t *warnings, zk_note_t *note);
 
 /* NULL unless CONTEXT trusts a certificate with the name and key of ISSUER, which may be a cross-signed copy.

@@ -116,7 +116,7 @@ bool zk_tls_verify_again(const zk_tls_side_t *side, const zk_tls_t *tls)
     bool is_accepted;
 
     apr_thread_mutex_lock(tls->lock);
-    other.ssl = SSL_new(tls->context);
+    other.ssl = SSL_new(tls->contexts.of[ZK_TLS_AS_SERVER]);
     apr_thread_mutex_unlock(tls->lock);
     SSL_set_app_data(other.ssl, &other);
     is_accepted = begin_accepted(&other) == APR_SUCCESS &&

@@ -1,8 +1,8 @@
 /* own_tls.c -- connects with TLS to the server of a configuration, or to the other servers of its ensemble.
  *
  * Upstream's script takes the certificates for this from -Dzookeeper.ssl.* in CLIENT_JVMFLAGS and its kin, and so does
- * this program.  Without them it shows the server's own certificate, and accepts only that one from the server; from
- * other servers it accepts those that this one accepts from its clients.
+ * this program.  Without them it presents the server's certificate for the client role, and accepts only the server's
+ * own certificate from the server; it verifies other servers with ssl.trustStore.
  *
  * Facts: bin/zkServer.sh (status), FourLetterWordMain.java. */
 #include "zkserver/own_tls.h"
@@ -35,6 +35,20 @@ static bool is_servers(const zk_tls_store_t *store, const zk_instance_t *instanc
     return store->path == NULL || (path != NULL && strcmp(path, store->path) == 0);
 }
 
+static bool is_servers_key(const zk_tls_store_t *store, const zk_instance_t *instance)
+{
+    return is_servers(store, instance, "ssl.keyStore") || is_servers(store, instance, "ssl.client.keyStore");
+}
+
+/* The key store with which the server of INSTANCE connects. */
+static void use_servers_key(zk_tls_settings_t *settings, const zk_instance_t *instance)
+{
+    const zk_tls_store_t client_key = read_store(instance, "ssl.client.keyStore");
+
+    settings->is_client_key = client_key.path != NULL;
+    settings->key = settings->is_client_key ? client_key : read_store(instance, "ssl.keyStore");
+}
+
 /* What CLIENT says about TLS, with the server's key if it names none.  A JVM's own trust store does not count. */
 static zk_tls_settings_t read_settings(const zk_client_config_t *client,
                                        const zk_instance_t *instance, apr_pool_t *pool)
@@ -48,8 +62,9 @@ static zk_tls_settings_t read_settings(const zk_client_config_t *client,
         settings.allows_weak || (weak != NULL && zk_value_same_word(weak, "true"));
     if (zk_client_config_property(client, "zookeeper.ssl.trustStore.location") == NULL)
         settings.trust.path = NULL;
-    if (settings.key.path == NULL)
-        settings.key = read_store(instance, "ssl.keyStore");
+    if (settings.key.path == NULL || (is_servers(&settings.key, instance, "ssl.keyStore") &&
+                                      read_store(instance, "ssl.client.keyStore").path != NULL))
+        use_servers_key(&settings, instance);
     return settings;
 }
 
@@ -67,9 +82,10 @@ apr_status_t zk_own_tls_create(const zk_layer_t **layer, const zk_instance_t *in
     settings.allows_weak = given.allows_weak;
     settings.key = given.key;
     settings.trust = given.trust;
-    if (is_servers(&given.key, instance, "ssl.keyStore"))
-        settings.key = read_store(instance, "ssl.keyStore");
-    if (given.trust.path == NULL || (is_servers(&given.key, instance, "ssl.keyStore") &&
+    settings.is_client_key = given.is_client_key;
+    if (is_servers_key(&given.key, instance))
+        use_servers_key(&settings, instance);
+    if (given.trust.path == NULL || (is_servers_key(&given.key, instance) &&
                                      is_servers(&given.trust, instance, "ssl.trustStore")))
         settings.trust = read_store(instance, "ssl.keyStore");
     rv = zk_connect_make_layer(layer, &settings, pool, note);
@@ -77,7 +93,11 @@ apr_status_t zk_own_tls_create(const zk_layer_t **layer, const zk_instance_t *in
         return rv;
     /* The key store serves as the trust store here.  If it is unusable, the message must name it as the key store. */
     settings.trust.path = NULL;
-    (void)zk_connect_make_layer(&unused, &settings, pool, note);
+    if (zk_connect_make_layer(&unused, &settings, pool, note) == APR_SUCCESS && settings.is_client_key) {
+        settings.key = read_store(instance, "ssl.keyStore");
+        settings.is_client_key = false;
+        (void)zk_connect_make_layer(&unused, &settings, pool, note);
+    }
     return rv;
 }
 
@@ -90,7 +110,7 @@ bool zk_own_tls_is_default(const zk_instance_t *instance, apr_pool_t *pool)
     if (!zk_client_config_read_environment(&client, pool, &ignored))
         return false;
     given = read_settings(&client, instance, pool);
-    return is_servers(&given.key, instance, "ssl.keyStore") && is_servers(&given.trust, instance, "ssl.trustStore");
+    return is_servers_key(&given.key, instance) && is_servers(&given.trust, instance, "ssl.trustStore");
 }
 
 zk_tls_settings_t zk_other_tls_settings(const zk_client_config_t *client, const zk_instance_t *instance,

@@ -9,7 +9,7 @@
 
 #include "base/plat.h"
 #include "membership/quorum.h"
-#include "tls/tls.h"
+#include "tls/inspect.h"
 #include "zkserver/operator.h"
 #include "zkserver/own_tls.h"
 
@@ -24,14 +24,21 @@ static bool is_member(const zk_rolling_server_t *server, const zk_member_t *memb
 }
 
 /* Existing connections outlive their certificates, so `srvr` does not show that a server could not rejoin. */
-static bool has_expired_certificate(const zk_instance_t *instance, apr_pool_t *pool)
+static const char *find_expired_certificate(const zk_instance_t *instance, apr_pool_t *pool)
 {
     zk_config_t *config = zk_config_create(pool);
     zk_note_t ignored;
 
     zk_config_define_environment(config);
-    return zk_config_load_file(config, instance->config_file, &ignored) == APR_SUCCESS && config->quorum_tls != NULL &&
-           zk_tls_expires(config->quorum_tls) * 1000 < plat_wall_ms();
+    if (zk_config_load_file(config, instance->config_file, &ignored) != APR_SUCCESS)
+        return NULL;
+    for (zk_tls_role_t role = ZK_TLS_AS_SERVER; role < ZK_TLS_ROLES; role++) {
+        zk_tls_expiry_t expiry = zk_tls_expiry(config->quorum_tls, role);
+
+        if (expiry.expires_s != 0 && expiry.expires_s * 1000 < plat_wall_ms())
+            return apr_psprintf(pool, "the certificate of ssl.quorum.%s.location has expired", expiry.store);
+    }
+    return NULL;
 }
 
 /* Send `srvr` to the members.  Those without a known port are assumed to be configured like INSTANCE. */
@@ -72,7 +79,7 @@ const char *zk_rolling_call_roll(const zk_rolling_server_t *server, const zk_rol
     const zk_server_list_t *list = config->servers;
     bool counts[ZK_VOTERS_MAX] = {false};
     const zk_health_t *health;
-    const char *missing = "";
+    const char *missing = "", *expired;
 
     if (list == NULL || zk_quorum_place(list, config->server_id) < 0)
         return NULL;
@@ -80,8 +87,9 @@ const char *zk_rolling_call_roll(const zk_rolling_server_t *server, const zk_rol
         counts[i] = list->voters[i]->sid != config->server_id;
     if (!zk_quorum_reached(list, counts))
         return NULL;
-    if (has_expired_certificate(server->instance, pool))
-        return "the certificate of ssl.quorum.keyStore.location has expired";
+    expired = find_expired_certificate(server->instance, pool);
+    if (expired != NULL)
+        return expired;
     health = query_members(server->instance, pool);
     for (int32_t i = 0; i < list->voters_count; i++) {
         int64_t sid = list->voters[i]->sid;

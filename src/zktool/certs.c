@@ -64,7 +64,7 @@ static const char *file_name(const char *name, const char *suffix, apr_pool_t *p
     return file;
 }
 
-static int add_party(certs_order_t *order, zk_tls_role_t role, const char *words)
+static int add_party(certs_order_t *order, zk_tls_usage_t role, const char *words)
 {
     apr_pool_t *pool = order->tool->pool;
     apr_array_header_t *hosts = apr_array_make(pool, 4, sizeof(const char *));

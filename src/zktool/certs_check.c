@@ -62,6 +62,8 @@ static zk_tls_settings_t read_settings(const check_t *check)
     return (zk_tls_settings_t){.prefix = check->prefix,
                                .key = store(check, "keyStore"),
                                .trust = store(check, "trustStore"),
+                               .client_key = store(check, "client.keyStore"),
+                               .server_trust = store(check, "server.trustStore"),
                                .protocol = value(check, "protocol"),
                                .protocols = value(check, "enabledProtocols"),
                                .ciphersuites = value(check, "ciphersuites"),
@@ -93,7 +95,7 @@ static void print_certificate(check_t *check, const char *role, const zk_tls_des
         warn(check, ZK_TOOL_FAILED, apr_psprintf(pool, "it expires in %d days", (int)days));
 }
 
-static void print_refusals(check_t *check, const zk_tls_report_t *report, bool is_quorum)
+static void print_refusals(check_t *check, const zk_tls_report_t *report, bool is_quorum, bool asks_clients)
 {
     apr_pool_t *pool = check->tool->pool;
 
@@ -105,6 +107,10 @@ static void print_refusals(check_t *check, const zk_tls_report_t *report, bool i
     if (report->client_refusal != NULL && is_quorum)
         warn(check, ZK_TOOL_FAILED,
              apr_psprintf(pool, "other servers refuse connections of this one: %s",
+                          report->client_refusal));
+    else if (report->client_refusal != NULL && report->client_own->nelts > 0 && asks_clients)
+        warn(check, ZK_TOOL_FAILED,
+             apr_psprintf(pool, "servers with these settings reject the certificate of ssl.client.keyStore: %s",
                           report->client_refusal));
 }
 
@@ -150,11 +156,29 @@ static void check_hosts(check_t *check, const zk_tls_description_t *own, bool is
 
 /* ---- the two sets of keys ---- */
 
+/* True if the switch KEY, whose default is true, is on. */
+static bool is_enabled(const check_t *check, const char *key)
+{
+    const char *text = value(check, key);
+
+    return text == NULL || apr_cstr_casecmp(text, "true") == 0;
+}
+
+static void print_chain(check_t *check, const char *role, const apr_array_header_t *chain, bool needs_own_host)
+{
+    for (int i = 0; i < chain->nelts; i++) {
+        print_certificate(check, i == 0 ? role : "  issued by", &APR_ARRAY_IDX(chain, i, zk_tls_description_t));
+        if (i == 0)
+            check_hosts(check, &APR_ARRAY_IDX(chain, 0, zk_tls_description_t), needs_own_host);
+    }
+}
+
 static void check_prefix(check_t *check, const char *prefix, const char *use)
 {
     bool is_quorum = strcmp(prefix, "ssl.quorum.") == 0;
     zk_tls_settings_t settings;
     zk_tls_report_t report;
+    bool asks_clients;
     zk_note_t note;
 
     check->prefix = prefix;
@@ -169,17 +193,19 @@ static void check_prefix(check_t *check, const char *prefix, const char *use)
         warn(check, ZK_TOOL_INVALID, note.text);
         return;
     }
-    for (int i = 0; i < report.own->nelts; i++) {
-        print_certificate(check, i == 0 ? "shows" : "  issued by",
-                          &APR_ARRAY_IDX(report.own, i, zk_tls_description_t));
-        if (i == 0)
-            check_hosts(check, &APR_ARRAY_IDX(report.own, 0, zk_tls_description_t), is_quorum);
-    }
-    print_refusals(check, &report, is_quorum);
+    asks_clients = settings.client_auth != ZK_TLS_AUTH_NONE;
+    print_chain(check, "shows", report.own, is_quorum);
+    print_chain(check, "as a client, shows", report.client_own,
+                is_quorum && asks_clients && is_enabled(check, "hostnameVerification") &&
+                    is_enabled(check, "clientHostnameVerification"));
+    print_refusals(check, &report, is_quorum, asks_clients);
     for (int i = 0; i < report.warnings->nelts; i++)
         warn(check, ZK_TOOL_FAILED, APR_ARRAY_IDX(report.warnings, i, const char *));
     for (int i = 0; i < report.trusted->nelts; i++)
-        print_certificate(check, "trusts", &APR_ARRAY_IDX(report.trusted, i, zk_tls_description_t));
+        print_certificate(check, settings.server_trust.path != NULL ? "as a client, trusts" : "trusts",
+                          &APR_ARRAY_IDX(report.trusted, i, zk_tls_description_t));
+    for (int i = 0; i < report.server_trusted->nelts; i++)
+        print_certificate(check, "as a server, trusts", &APR_ARRAY_IDX(report.server_trusted, i, zk_tls_description_t));
     fprintf(check->tool->out, "  %s\n",
             settings.client_auth == ZK_TLS_AUTH_NONE ? "asks clients for no certificate"
             : settings.client_auth == ZK_TLS_AUTH_WANT

@@ -14,7 +14,7 @@
 
 static zk_note_t note;
 
-static zk_tls_pair_t issue(zk_tls_role_t role, const char *name, int days, const zk_tls_pair_t *by)
+static zk_tls_pair_t issue(zk_tls_usage_t role, const char *name, int days, const zk_tls_pair_t *by)
 {
     static const char *const hosts[] = {"localhost", NULL};
     const zk_tls_request_t request = {.role = role,
@@ -228,8 +228,7 @@ static int count_named(int count)
 {
     zk_tls_settings_t settings = {.prefix = "ssl."};
     const char *all = "";
-    SSL_CTX *context;
-    int64_t expires;
+    zk_tls_contexts_t contexts;
     int named;
 
     for (int i = 0; i < count; i++)
@@ -238,11 +237,10 @@ static int count_named(int count)
             issue(ZK_TLS_AUTHORITY, apr_psprintf(zk_test_pool(), "%064d", i), 9, NULL).certificate);
     settings.trust.path = test_write("all.pem", all);
     CU_ASSERT_EQUAL_FATAL(
-        zk_tls_context_create(&context, &expires, &settings,
-                              apr_array_make(zk_test_pool(), 1, sizeof(const char *)), &note),
+        zk_tls_contexts_create(&contexts, &settings, apr_array_make(zk_test_pool(), 1, sizeof(const char *)), &note),
         APR_SUCCESS);
-    named = sk_X509_NAME_num(SSL_CTX_get_client_CA_list(context));
-    SSL_CTX_free(context);
+    named = sk_X509_NAME_num(SSL_CTX_get_client_CA_list(contexts.of[ZK_TLS_AS_SERVER]));
+    zk_tls_contexts_free(&contexts);
     return named > 0 ? named : 0;
 }
 
