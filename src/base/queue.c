@@ -103,9 +103,10 @@ static void wake_taker(zk_queue_t *queue)
             queue->wake(queue->wake_baton);
         break;
     case ASLEEP_IN_TAKE:
+        /* Once the mutex is free, the consumer waits.  If it were woken earlier, it would block on the mutex. */
         apr_thread_mutex_lock(queue->mutex);
-        apr_thread_cond_signal(queue->arrived);
         apr_thread_mutex_unlock(queue->mutex);
+        apr_thread_cond_signal(queue->arrived);
         break;
     default: /* another producer was faster */
         break;

@@ -346,7 +346,8 @@ apr_status_t zk_net_pass(zk_net_t *net, int32_t timeout_ms)
         serve_waiting(net, &net->ready);
     zk_guest_serve_pending(net);
     for (int32_t i = 0; i < count; i++)
-        hand_out(net, found[i].client_data, found[i].rtnevents);
+        if (net->relay == NULL || !zk_relay_take_polled(net->relay, &found[i]))
+            hand_out(net, found[i].client_data, found[i].rtnevents);
     if (net->relay != NULL && !is_behind)
         serve_relayed(net);
     zk_insides_serve(net);

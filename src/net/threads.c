@@ -46,6 +46,7 @@ apr_status_t zk_net_thread_layer(const zk_layer_t **made, zk_net_t *net, const z
         rv = zk_relay_create(&net->relay, threads, wake, net);
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot start %d threads for sockets (ioThreads)", threads);
+    zk_relay_share_pollset(net->relay, net->pollset);
     *made = zk_relay_layer(net->relay, layer, completes, net);
     return APR_SUCCESS;
 }

@@ -1,12 +1,12 @@
 /* relay.c -- starts and stops the threads of a relay, and finds out which streams can be used. */
 #include "transport/relay_internal.h"
 
-#include <string.h>
-
 #include "transport/socket.h"
 
 /* A longer answer is written by the thread in any case. */
 #define SINGLE_BYTES_MAX ((size_t)4 * 1024)
+
+enum { FEW_ORDERS = 8 }; /* such as a commit for each follower, and the response */
 
 /* ---- orders ---- */
 
@@ -49,24 +49,32 @@ static apr_status_t send_directly(zk_relayed_t *conn, const uint8_t *bytes, size
     return rv;
 }
 
-/* If the only order of BATCH is a small write, do it here: that costs less than waking the thread, and the response
- * leaves earlier.  Returns whether nothing is left to order. */
-static bool send_single(zk_relay_batch_t *batch)
+/* If BATCH has at most COUNT_MAX orders, carry out the small writes at its front here: that costs less than waking the
+ * thread, and they leave earlier.  Returns whether nothing is left to order. */
+static bool send_few(zk_relay_batch_t *batch, int count_max)
 {
-    zk_relay_item_t *item = (void *)zk_buffer_bytes(&batch->items);
-    zk_relayed_t *conn = item->conn;
-    size_t taken = item->size;
-    size_t left;
+    size_t at = batch->items.start;
 
-    if (item->what != ZK_ORDER_SEND || taken > SINGLE_BYTES_MAX || !zk_relay_batch_is_single(batch) ||
-        conn->user.sent - atomic_load(&conn->written) != taken ||
-        send_directly(conn, zk_relay_item_bytes(item), &taken) != APR_SUCCESS)
-        return false; /* an error is for the thread to find */
-    count_written(conn, taken);
-    left = item->size - taken;
-    memmove(zk_relay_item_bytes(item), zk_relay_item_bytes(item) + taken, left);
-    zk_relay_batch_cut(batch, item, left);
-    return left == 0;
+    while (zk_relay_batch_next(batch, &at) != NULL)
+        if (count_max-- == 0)
+            return false;
+    while (zk_buffer_size(&batch->items) > 0) {
+        zk_relay_item_t *item = (void *)zk_buffer_bytes(&batch->items);
+        zk_relayed_t *conn = item->conn;
+        size_t taken = item->size;
+
+        if (item->what != ZK_ORDER_SEND || taken > SINGLE_BYTES_MAX ||
+            conn->user.sent - atomic_load(&conn->written) != taken ||
+            send_directly(conn, zk_relay_item_bytes(item), &taken) != APR_SUCCESS)
+            return false; /* an error is for the thread to find */
+        count_written(conn, taken);
+        if (taken < item->size) {
+            zk_relay_batch_skip(batch, taken);
+            return false;
+        }
+        (void)zk_relay_batch_take(batch);
+    }
+    return true;
 }
 
 static void count_ordered(zk_relay_t *relay)
@@ -86,7 +94,7 @@ void zk_relay_flush(zk_relay_t *relay)
 
         if (thread->unsent_orders == NULL)
             continue;
-        if (send_single(thread->unsent_orders)) {
+        if (send_few(thread->unsent_orders, zk_relay_is_busy(relay) ? 1 : FEW_ORDERS)) {
             zk_relay_batch_give(&relay->spares, thread->unsent_orders);
             thread->unsent_orders = NULL;
         } else if (zk_queue_put(thread->orders, thread->unsent_orders) == APR_SUCCESS)
@@ -154,7 +162,7 @@ bool zk_relay_next(zk_relay_t *relay, void **data, apr_int16_t *events)
     for (;;) {
         if (conn != NULL) {
             if (conn->user.fresh_size > 0)
-                zk_relay_keep_rest(conn);
+                zk_relay_keep(conn, conn->user.fresh, conn->user.fresh_size);
             if (zk_relay_possible(conn) != 0)
                 zk_relay_list(conn);
         }
@@ -169,7 +177,7 @@ bool zk_relay_next(zk_relay_t *relay, void **data, apr_int16_t *events)
         }
     }
     relay->current = NULL;
-    relay->is_in_pass = false;
+    relay->is_in_pass = relay->has_input = false;
     return false;
 }
 

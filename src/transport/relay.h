@@ -75,6 +75,11 @@ bool zk_relay_next(zk_relay_t *relay, void **data, apr_int16_t *events);
  * DATA and INPUTS of up to COUNT_MAX streams that come next.  Returns their number. */
 size_t zk_relay_ahead(zk_relay_t *relay, void **data, zk_str_t *inputs, size_t count_max);
 
+/* Allow the relay to add sockets to the user's POLLSET while there is little traffic, which saves wake-ups. */
+void zk_relay_share_pollset(zk_relay_t *relay, apr_pollset_t *pollset);
+/* To be called for each result of that pollset, before the pass of zk_relay_next.  False: it is the user's own. */
+bool zk_relay_take_polled(zk_relay_t *relay, const apr_pollfd_t *polled);
+
 /* Have the threads so much left to write that the user should serve nobody for a millisecond? */
 bool zk_relay_is_behind(const zk_relay_t *relay);
 

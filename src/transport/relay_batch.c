@@ -1,6 +1,8 @@
 /* relay_batch.c -- collects what one side of a relay tells the other, so that it is handed over at once. */
 #include "transport/relay_internal.h"
 
+#include <string.h>
+
 enum { SPARES_MAX = 8 };
 #define SPARE_BYTES_MAX ((size_t)512 * 1024)
 
@@ -82,10 +84,16 @@ zk_relay_item_t *zk_relay_batch_take(zk_relay_batch_t *batch)
     return zk_relay_batch_next(batch, &batch->items.start);
 }
 
-bool zk_relay_batch_is_single(const zk_relay_batch_t *batch)
+void zk_relay_batch_skip(zk_relay_batch_t *batch, size_t size)
 {
-    const zk_relay_item_t *first = (const void *)zk_buffer_bytes(&batch->items);
+    zk_relay_item_t *first = (void *)zk_buffer_bytes(&batch->items);
+    zk_relay_item_t rest = *first;
+    uint8_t *to;
 
-    return zk_buffer_size(&batch->items) > 0 &&
-           zk_buffer_size(&batch->items) == sizeof(*first) + aligned(first->size);
+    ZK_ASSERT(size < rest.size);
+    rest.size -= (uint32_t)size;
+    batch->items.start += aligned(first->size) - aligned(rest.size);
+    to = zk_buffer_bytes(&batch->items);
+    memmove(to + sizeof(rest), zk_relay_item_bytes(first) + size, rest.size);
+    memcpy(to, &rest, sizeof(rest));
 }

@@ -2,6 +2,7 @@
  *
  *   relay.c         the user's side: creation, and which streams can be used
  *   relay_stream.c  the same: a stream made of memory
+ *   relay_loan.c    the same: reads without the thread while there is little traffic
  *   relay_thread.c  a thread: waits for sockets and orders
  *   relay_socket.c  the same: a real socket and its layer
  *   relay_batch.c   what one side tells the other, many items at a time
@@ -10,11 +11,11 @@
  *   user    <- reports of all threads, bounded - thread
  *
  * Invariants
- *   1. Each side touches only its own part of a connection, and `written`.  As the one exception, the user may write
- *      to the thread's stream while it holds that thread's lock.
+ *   1. Each side touches only its own part of a connection, and `written`.  As the one exception, the user may use
+ *      the thread's stream while it holds that thread's lock.
  *   2. The descriptor is closed by the thread, after the user has closed the stream.
  *   3. The report CLOSED is the last one about a connection; only then is its memory used again.
- *   4. The user never waits for a thread, and a thread waits at most for that one write.  While the queue of reports
+ *   4. The user never waits for a thread, and a thread waits at most for one such call.  While the queue of reports
  *      is full, a thread reads no sockets; while a thread has much left to write, the user makes no more answers
  *      (zk_relay_is_behind). */
 #ifndef ZK_TRANSPORT_RELAY_INTERNAL_H
@@ -58,6 +59,7 @@ typedef enum zk_relay_what {
     ZK_ORDER_TELL_ROOM, /* report ROOM when all is written */
     ZK_ORDER_READ,
     ZK_ORDER_PAUSE,
+    ZK_ORDER_LEND, /* pause if the user can read instead, and report LENT */
     ZK_ORDER_DISCARD,
     ZK_ORDER_END, /* shut down sending, after what was sent */
     ZK_ORDER_CLOSE,
@@ -67,11 +69,14 @@ typedef enum zk_relay_what {
     ZK_REPORT_INPUT,       /* bytes */
     ZK_REPORT_INPUT_ENDED, /* with a status */
     ZK_REPORT_ROOM,
+    ZK_REPORT_LENT,    /* with APR_EAGAIN if the thread continues to read */
     ZK_REPORT_ENDED,   /* sending is shut down */
     ZK_REPORT_BROKEN,  /* writing failed, with a status */
     ZK_REPORT_HUNG_UP, /* the connection broke while nothing was read from it */
     ZK_REPORT_CLOSED
 } zk_relay_what_t;
+
+typedef enum zk_relay_loan { ZK_LOAN_NONE, ZK_LOAN_ASKED, ZK_LOAN_CANCELLED, ZK_LOAN_HELD } zk_relay_loan_t;
 
 typedef struct zk_relayed zk_relayed_t;
 
@@ -150,12 +155,15 @@ struct zk_relayed {
         apr_status_t input_status, output_status; /* APR_SUCCESS: open */
         bool is_handed_over, is_secured,
             is_proved; /* the thread has it; it can be used; see `proof` */
-        bool is_read;  /* the thread reads it */
+        bool is_read;  /* the thread reads it, or has lent it */
         bool is_news;  /* the handshake is over: reported as input, so that the user looks at it */
         bool is_full, is_ending, is_ended, is_hung_up, is_discarded, is_closed;
         bool is_listed; /* to be looked at in the next pass */
+        uint8_t quiet_inputs; /* since its last loan */
+        zk_relay_loan_t loan;
         zk_relayed_t *next;
     } user;
+    apr_pollfd_t loan_poll; /* the user's too, but seldom used */
     char user_gap[ZK_CACHE_LINE_BYTES];
 
     zk_relay_thread_t *thread;
@@ -202,6 +210,9 @@ struct zk_relay {
     size_t copied_total; /* bytes copied for the threads so far; wraps around */
     size_t unread; /* memory of what was received and not read */
     int next_thread;
+    apr_pollset_t *pollset; /* the user's; NULL: there are no loans */
+    size_t load;            /* the cost of recent input: see relay_loan.c */
+    bool has_input;         /* in this pass */
     zk_relayed_t *all;
     zk_relayed_t *listed, **listed_end; /* for the next pass */
     zk_relayed_t *due;                  /* those of this pass */
@@ -231,8 +242,8 @@ zk_relay_item_t *zk_relay_batch_take(zk_relay_batch_t *batch);
 /* The item at the offset *AT of BATCH's memory, which moves on to the next.  NULL: there is none. */
 zk_relay_item_t *zk_relay_batch_next(const zk_relay_batch_t *batch, size_t *at);
 
-/* Does BATCH have one item? */
-bool zk_relay_batch_is_single(const zk_relay_batch_t *batch);
+/* Remove the first SIZE bytes of the first item of BATCH, which has more. */
+void zk_relay_batch_skip(zk_relay_batch_t *batch, size_t size);
 
 static inline uint8_t *zk_relay_item_bytes(zk_relay_item_t *item)
 {
@@ -252,8 +263,19 @@ void zk_relay_list(zk_relayed_t *conn);
 zk_relayed_t *zk_relay_apply(zk_relay_item_t *item);
 /* What CONN is watched for and can do. */
 apr_int16_t zk_relay_possible(const zk_relayed_t *conn);
-/* Keep what the user has not read of the bytes in the batch. */
-void zk_relay_keep_rest(zk_relayed_t *conn);
+/* Keep SIZE BYTES that the user has not read, in place of the fresh ones. */
+void zk_relay_keep(zk_relayed_t *conn, const uint8_t *bytes, size_t size);
+
+/* ---- relay_loan.c ---- */
+
+/* SIZE bytes have come on CONN.  Asks for a loan if that pays. */
+void zk_relay_count_input(zk_relayed_t *conn, size_t size);
+/* Is there so much input that the threads should do all that they can? */
+bool zk_relay_is_busy(const zk_relay_t *relay);
+/* Apply the report LENT. */
+void zk_relay_begin_loan(zk_relayed_t *conn, bool is_granted);
+/* The user no longer reads the socket.  The caller then orders READ, PAUSE or CLOSE. */
+void zk_relay_end_loan(zk_relayed_t *conn);
 
 /* ---- relay_thread.c ---- */
 
@@ -275,6 +297,9 @@ void zk_relay_expect(const zk_relay_batch_t *batch);
 void zk_relay_carry_out(zk_relay_item_t *item);
 /* The socket of CONN can do EVENTS. */
 void zk_relay_serve(zk_relayed_t *conn, apr_int16_t events);
+/* For the user, with the thread's lock: read up to *SIZE BYTES of a lent connection, and set *STATUS if its input has
+ * ended.  False: the thread has to continue. */
+bool zk_relay_read_lent(zk_relayed_t *conn, uint8_t *bytes, size_t *size, apr_status_t *status);
 /* Free the thread's part of CONN, after the thread has ended. */
 void zk_relay_forget(zk_relayed_t *conn);
 

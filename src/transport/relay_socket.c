@@ -167,6 +167,29 @@ static void read_conn(zk_relayed_t *conn)
     }
 }
 
+/* Does CONN wait for nothing but input on its socket? */
+static bool can_be_lent(const zk_relayed_t *conn)
+{
+    return !conn->own.is_ended && !conn->own.is_broken && !conn->own.is_blocked && !conn->own.is_ending &&
+           !conn->own.stream.has_pending && zk_stream_events(&conn->own.stream, APR_POLLIN) == APR_POLLIN;
+}
+
+bool zk_relay_read_lent(zk_relayed_t *conn, uint8_t *bytes, size_t *size, apr_status_t *status)
+{
+    apr_status_t rv = can_be_lent(conn) ? zk_stream_receive(&conn->own.stream, bytes, size) : APR_EAGAIN;
+
+    if (rv == APR_SUCCESS)
+        (void)is_worth_a_wake_up(conn, bytes, *size); /* the thread must know where the next message begins */
+    else
+        *size = 0;
+    if (rv != APR_SUCCESS && !APR_STATUS_IS_EAGAIN(rv) && !APR_STATUS_IS_EINTR(rv)) {
+        conn->own.is_ended = true;
+        keep_failure(conn);
+        *status = rv;
+    }
+    return can_be_lent(conn);
+}
+
 /* ---- writing ---- */
 
 /* SIZE bytes were written, with the status RV. */
@@ -289,7 +312,7 @@ static void close_conn(zk_relayed_t *conn)
 void zk_relay_expect(const zk_relay_batch_t *batch)
 {
     const zk_relay_item_t *item;
-    size_t at = 0;
+    size_t at = batch->items.start;
 
     while ((item = zk_relay_batch_next(batch, &at)) != NULL)
         if (item->what == ZK_ORDER_SEND || item->what == ZK_ORDER_SEND_BLOB)
@@ -324,6 +347,10 @@ void zk_relay_carry_out(zk_relay_item_t *item)
         break;
     case ZK_ORDER_PAUSE:
         conn->own.is_read = false;
+        break;
+    case ZK_ORDER_LEND:
+        conn->own.is_read = !can_be_lent(conn);
+        zk_relay_report(conn, ZK_REPORT_LENT, 0)->status = conn->own.is_read ? APR_EAGAIN : APR_SUCCESS;
         break;
     case ZK_ORDER_DISCARD:
         discard(conn);

@@ -56,6 +56,7 @@ static void steer(zk_relayed_t *conn)
     if (is_read == conn->user.is_read)
         return;
     conn->user.is_read = is_read;
+    zk_relay_end_loan(conn);
     if (is_read)
         conn->user.is_hung_up = false;
     zk_relay_order(conn, is_read ? ZK_ORDER_READ : ZK_ORDER_PAUSE, 0);
@@ -237,6 +238,7 @@ static void close_stream(zk_stream_t *stream)
 
     if (conn->user.thread->relay->current == conn)
         conn->user.thread->relay->current = NULL;
+    zk_relay_end_loan(conn);
     conn->user.is_closed = true;
     conn->user.data = NULL;
     conn->user.fresh_size = 0;
@@ -292,9 +294,9 @@ zk_relay_t *zk_relay_of(const zk_stream_t *stream)
 
 /* ---- reports ---- */
 
-void zk_relay_keep_rest(zk_relayed_t *conn)
+void zk_relay_keep(zk_relayed_t *conn, const uint8_t *bytes, size_t size)
 {
-    zk_buffer_append(&conn->user.unread, conn->user.fresh, conn->user.fresh_size);
+    zk_buffer_append(&conn->user.unread, bytes, size);
     conn->user.fresh_size = 0;
     count_unread(conn);
     steer(conn);
@@ -313,6 +315,10 @@ zk_relayed_t *zk_relay_apply(zk_relay_item_t *item)
         conn->user.fresh = zk_relay_item_bytes(item);
         conn->user.fresh_size = item->size;
         conn->user.is_proved = true;
+        zk_relay_count_input(conn, item->size);
+        break;
+    case ZK_REPORT_LENT:
+        zk_relay_begin_loan(conn, item->status == APR_SUCCESS);
         break;
     case ZK_REPORT_SECURED:
         conn->user.is_secured = conn->user.is_proved = conn->user.is_news = true;

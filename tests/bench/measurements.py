@@ -275,9 +275,13 @@ def production():
     def at_fixed_rate(server):
         return {"load": server.warm_load(MIX, 2 * server.place.seconds, 0.5, FIXED_RATE)}
 
+    def single_writes(server):
+        return {"load": server.warm_load(WRITES, 2 * server.place.seconds, 1, FIXED_RATE // 10)}
+
     start = servers_of(systems.Production)
     yield turns_of("production: reads", WITH_TLS, READS, start, workload=READS)
     yield Measurement("production: fixed rate", WITH_TLS, at_fixed_rate, start=start, workload=MIX)
+    yield Measurement("production: single writes", OURS, single_writes, start=start, is_asked_for=True, workload=WRITES)
     yield turns_of("production: writes", WITH_TLS, WRITES, start, workload=WRITES)
 
 

@@ -350,11 +350,12 @@ def two_builds(results):
                 "%+.1f %% (%+.0f to %+.0f)" % (statistics.median(changes), changes[quarter], changes[-1 - quarter])]
 
     rows = [[name + (", " + part if len(found["before"][0]) > 1 else ""), *cells(name, part, all_threads),
-             *cells(name, part, main_thread), *cells(name, part, "rate")[2:]]
+             *cells(name, part, main_thread), *cells(name, part, "rate")[2:], *cells(name, part, "switches")]
             for name, found in results["samples"].items() if found.get("before") and found.get("paddock")
             for part, load in found["before"][0].items() if "cpu_us" in load]
     return markdown(["CPU µs per operation", "all threads, before", "now", "median change (middle half)",
-                     "main thread, before", "now", "change", "change of the rate"], rows)
+                     "main thread, before", "now", "change", "change of the rate",
+                     "context switches, before", "now", "change"], rows)
 
 
 def where(results, systems):

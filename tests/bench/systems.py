@@ -165,6 +165,8 @@ def figures(got):
         result["errors"] = got["errors"]
     if "timeline" in got:
         result["timeline"], result["started"] = got["timeline"], got["started"]
+    if "switches" in got:
+        result["switches"] = got["switches"] / max(got["answered"], 1)
     if "threads" in got:
         result["cpu_us"] = loads.per_operation(got["threads"], got["answered"])
         for name, ns in (("servers_us", sum(ns for _, ns in got["threads"])), ("generator_us", got["own_ns"])):

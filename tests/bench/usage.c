@@ -50,6 +50,7 @@ static void add_process(usage_t *usage, int pid)
             continue; /* "." and "..", and threads that ended */
         name[strcspn(name, "\n\"\\")] = '\0';
         usage->threads[usage->count].id = id;
+        usage->threads[usage->count].switches = strtoull(strrchr(times, ' '), NULL, 10);
         usage->threads[usage->count++].ns = strtoull(times, NULL, 10);
     }
     closedir(folder);
@@ -81,13 +82,26 @@ void usage_add_since(usage_t *used, const usage_t *before, const options_t *opti
     usage_read(&now, options);
     for (int i = 0; i < now.count; i++) {
         int then = position_of(before, now.threads[i].id), at = position_of(used, now.threads[i].id);
-        if (then < before->count)
+        if (then < before->count) {
             now.threads[i].ns -= before->threads[then].ns;
-        if (at < used->count)
+            now.threads[i].switches -= before->threads[then].switches;
+        }
+        if (at < used->count) {
             used->threads[at].ns += now.threads[i].ns;
-        else if (at < USAGE_THREADS_MAX)
+            used->threads[at].switches += now.threads[i].switches;
+        } else if (at < USAGE_THREADS_MAX) {
             used->threads[used->count++] = now.threads[i];
+        }
     }
+}
+
+uint64_t usage_switches(const usage_t *used)
+{
+    uint64_t sum = 0;
+
+    for (int i = 0; i < used->count; i++)
+        sum += used->threads[i].switches;
+    return sum;
 }
 
 void usage_print(const usage_t *used)

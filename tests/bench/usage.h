@@ -11,7 +11,7 @@ typedef struct usage {
     struct {
         int id;
         char name[32];
-        uint64_t ns;
+        uint64_t ns, switches;
     } threads[USAGE_THREADS_MAX];
 } usage_t;
 
@@ -20,6 +20,9 @@ void usage_read(usage_t *usage, const options_t *options);
 
 /* Add to USED what these threads have used since BEFORE was read. */
 void usage_add_since(usage_t *used, const usage_t *before, const options_t *options);
+
+/* How often these threads were given a processor. */
+uint64_t usage_switches(const usage_t *used);
 
 /* Print [["name",nanoseconds],...]. */
 void usage_print(const usage_t *used);

@@ -291,6 +291,7 @@ static void print_json(const options_t *options, const result_t *result)
     if (options->watched_count > 0) {
         printf(",\"own_ns\":%llu,\"threads\":", (unsigned long long)result->used.own_ns);
         usage_print(&result->used);
+        printf(",\"switches\":%llu", (unsigned long long)usage_switches(&result->used));
     }
     printf("}\n");
 }
