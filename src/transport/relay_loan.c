@@ -92,15 +92,14 @@ bool zk_relay_take_polled(zk_relay_t *relay, const apr_pollfd_t *polled)
         size = sizeof(bytes);
         continues = zk_relay_read_lent(conn, bytes, &size, &conn->user.input_status);
         apr_thread_mutex_unlock(conn->thread->lock);
+        zk_relay_count_input(conn, size);
     }
     if (!continues) {
         zk_relay_end_loan(conn);
         zk_relay_order(conn, ZK_ORDER_READ, 0);
     }
-    if (size > 0) {
-        zk_relay_count_input(conn, size);
+    if (size > 0)
         zk_relay_keep(conn, bytes, size);
-    }
     zk_relay_list(conn);
     return true;
 }
