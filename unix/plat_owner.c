@@ -47,7 +47,8 @@ static bool hand_over(int descriptor, int directory)
         return false;
     if (parent.st_uid != 0)
         return fchown(descriptor, parent.st_uid, (gid_t)-1) == 0;
-    return parent.st_gid != 0 && (parent.st_mode & S_IWGRP) != 0 && fchown(descriptor, 0, parent.st_gid) == 0 &&
+    return parent.st_gid != 0 && (parent.st_mode & (S_IWGRP | S_IRWXO)) == S_IWGRP &&
+           fchown(descriptor, 0, parent.st_gid) == 0 &&
            fchmod(descriptor, (own.st_mode & 07777) | (own.st_mode & S_IRWXU) >> 3) == 0;
 }
 

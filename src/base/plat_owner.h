@@ -1,7 +1,7 @@
 /* plat_owner.h -- gives the files that root creates for a server to the server's account; see plat.h for the rules.
  *
  * That account is the owner of the directory in which a file is created or, if that is root, a group that may write
- * there.  On Windows, files inherit their permissions anyway. */
+ * there while others have no access.  On Windows, files inherit their permissions anyway. */
 #ifndef ZK_BASE_PLAT_OWNER_H
 #define ZK_BASE_PLAT_OWNER_H
 

@@ -36,6 +36,25 @@ apr_status_t zk_member_config_read(const zk_config_t **config, const char *path,
     return rv;
 }
 
+/* The paths of the files that locking the data directories will create. */
+static apr_array_header_t *missing_lock_files(const zk_store_options_t *options, apr_pool_t *pool)
+{
+    apr_array_header_t *paths = apr_array_make(pool, 4, sizeof(const char *));
+    zk_store_t *store;
+
+    zk_store_describe(&store, options, pool);
+    for (int i = 0; i < 4; i++) {
+        const char *path = apr_pstrcat(pool, i < 2 ? zk_store_snapshot_dir(store) : zk_store_log_dir(store), "/",
+                                       i % 2 == 0 ? ZK_STORE_LOCK_NAME : ZK_STORE_OWNER_NAME, NULL);
+        apr_finfo_t info;
+        apr_status_t rv = apr_stat(&info, path, APR_FINFO_TYPE | APR_FINFO_LINK, pool);
+
+        if (APR_STATUS_IS_ENOENT(rv))
+            APR_ARRAY_PUSH(paths, const char *) = path;
+    }
+    return paths;
+}
+
 apr_status_t zk_member_config_lock(zk_store_t **store, const zk_config_t *config, apr_pool_t *pool, zk_note_t *note)
 {
     const zk_store_options_t options = {.data_dir = config->data_dir,
@@ -43,10 +62,15 @@ apr_status_t zk_member_config_lock(zk_store_t **store, const zk_config_t *config
                                         .record_bytes_max = INT64_C(1) << 30,
                                         .force_sync = true,
                                         .others_vote = config->servers->voters_count > 1};
+    const apr_array_header_t *created = missing_lock_files(&options, pool);
     apr_status_t rv;
 
     plat_owner_enable();
     rv = zk_store_open(store, &options, pool, note);
+    /* The server can take over these files from another account only if it can read them, whatever the umask is. */
+    for (int i = 0; i < created->nelts; i++)
+        (void)apr_file_perms_set(APR_ARRAY_IDX(created, i, const char *),
+                                 APR_FPROT_UREAD | APR_FPROT_UWRITE | APR_FPROT_GREAD | APR_FPROT_WREAD);
     return rv == ZK_E_LOCKED ? zk_note_prefix(note, rv, "this command requires a stopped server") : rv;
 }
 

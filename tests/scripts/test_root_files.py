@@ -42,6 +42,16 @@ def test_all_commands_hand_over_their_files(build, home, server, owner, mode):
     assert run('find', '-perm', '/o=rw', cwd=place).stdout == ''
 
 
+def test_the_group_of_a_public_directory_gets_no_private_file(build, home):
+    place, password = home.base / 'public', home.base / 'password'
+    password.write_text('secret\n')
+    place.mkdir()
+    os.chown(place, 0, SERVICE)
+    place.chmod(0o2775)
+    run_strictly(place, build.tool, 'add-user', '--password-file', password, 'users', 'bob')
+    assert (place / 'users').stat().st_mode & 0o077 == 0
+
+
 def test_a_link_does_not_hand_over_its_target(build, home):
     place, target, password = home.base / 'service', home.base / 'target', home.base / 'password'
     password.write_text('secret\n')
