@@ -421,8 +421,8 @@ apr_status_t zk_deletion_undo(zk_past_t **past, const zk_history_t *history, con
     (*past)->skips = is_undone;
     (*past)->skips_baton = &undoing;
     rv = zk_past_replay(*past, history, deletion->whole.last_zxid, pool, note);
-    if (rv == APR_SUCCESS) /* a later gap in the logs must not prevent the restore */
-        (void)zk_past_replay(*past, history, INT64_MAX, pool, &(zk_note_t){""});
+    if (rv == APR_SUCCESS && deletion->later.count > 0) /* a later gap in the logs must not prevent the restore */
+        (void)zk_past_replay(*past, history, deletion->later.last_zxid, pool, &(zk_note_t){""});
     zk_map64_free(&undoing.restored);
     (*past)->skips = NULL;
     (*past)->skips_baton = NULL;

@@ -136,7 +136,7 @@ static const command_t undelete = {
      .details = "It shows who deleted the subtree, when, and what will come back, and asks for confirmation. Znodes "
                 "that exist now are kept.\n" SOURCES TIMES,
      .options = {ZK_OPTIONS({"--into", "HOST:PORT", "servers of the ensemble; default: the server of CONFIG", 0},
-                            {"--until", "TIME", "undo the last deletion up to this time or zxid", 0},
+                            {"--until", "TIME", "ignore the deletes after this time or zxid", 0},
                             {"--yes", NULL, "do not ask; required unless standard input is a terminal", 0}),
                  dry_run_option, zk_connect_option_list},
      .examples = "zktool undelete /app conf/zoo.cfg\n"},

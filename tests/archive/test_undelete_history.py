@@ -112,10 +112,10 @@ def test_the_search_passes_later_locks_and_queue_items(build, ours):
     assert preview(build, server)[0] == ['/app/config']
 
 
-def test_an_earlier_deletion_is_undone_without_the_items_consumed_since(build, ours):
+def test_until_ignores_later_deletes(build, ours):
     server, app = start(ours)
     item = app.create('/app/item-', flags=w.SEQUENTIAL)
     Client(server).delete('/app/config')
     zxid = server.zxid()
     Client(server).delete(item)
-    assert preview(build, server, '--until', hex(zxid))[0] == ['/app/config']
+    assert sorted(preview(build, server, '--until', hex(zxid))[0]) == ['/app/config', item]
