@@ -56,6 +56,15 @@ static apr_status_t renew(const char *dir, apr_pool_t *pool, zk_note_t *note)
 
 /* ---- the verb ---- */
 
+/* Does a server use DIR, which may be NULL?  Prints that if so. */
+static bool is_in_use(zk_verbs_t *verbs, const char *dir)
+{
+    if (dir == NULL || !zk_instance_holds_lock(dir, verbs->pool))
+        return false;
+    fprintf(verbs->err, "a server is using %s; stop it first\n", dir);
+    return true;
+}
+
 /* May the directories be created, or created again?  Prints the reason if not. */
 static bool may_go_on(zk_verbs_t *verbs, const options_t *options, const zk_instance_t *instance)
 {
@@ -75,15 +84,13 @@ static bool may_go_on(zk_verbs_t *verbs, const options_t *options, const zk_inst
                     kinds[i], dirs[i]);
             return false;
         }
-        if (zk_instance_holds_lock(dirs[i], verbs->pool)) {
-            fprintf(verbs->err, "a server is using %s; stop it first\n", dirs[i]);
+        if (is_in_use(verbs, dirs[i]))
             return false;
-        }
         if (!options->yes && plat_input_is_terminal() &&
             !zk_prompt_confirm_deletion(apr_psprintf(verbs->pool, "Delete all data in %s?", dirs[i])))
             return false;
     }
-    return true;
+    return !is_in_use(verbs, dirs[0]) && !is_in_use(verbs, dirs[1]); /* a server may have started during a prompt */
 }
 
 static apr_status_t make_all(zk_verbs_t *verbs, const options_t *options,

@@ -55,3 +55,14 @@ def test_log_level_waits_for_the_password(ours, impatient):
     terminal = Terminal(ours, 'log-level', 'DEBUG', impatient.address)
     answer_slowly(terminal, 'as you type): ', SUPER_AUTH.decode())
     assert terminal.wait_for_exit() == 0
+
+
+def test_initialize_spares_a_server_that_has_started_during_its_prompt(ours, server):
+    Client(server).create('/kept')
+    server.stop()
+    terminal = Terminal(ours, 'initialize', '--force', '--configfile', server.config_path)
+    terminal.wait_for_output('(yes/no) ')
+    server.start()
+    terminal.type('yes\n')
+    assert terminal.wait_for_exit() == 1
+    assert Client(server.restart()).exists('/kept')
