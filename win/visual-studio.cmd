@@ -11,8 +11,8 @@ cmake --version >nul 2>nul
 if not "%ERRORLEVEL%"=="0" goto no_cmake
 
 set "TOOLCHAIN=scripts\buildsystems\vcpkg.cmake"
+if not defined VCPKG_ROOT if exist "%STUDIO%\VC\vcpkg\%TOOLCHAIN%" set "VCPKG_ROOT=%STUDIO%\VC\vcpkg"
 if not defined VCPKG_ROOT if exist "C:\vcpkg\%TOOLCHAIN%" set "VCPKG_ROOT=C:\vcpkg"
-if not defined VCPKG_ROOT if defined STUDIO set "VCPKG_ROOT=%STUDIO%\VC\vcpkg"
 if exist "%VCPKG_ROOT%\%TOOLCHAIN%" exit /b 0
 echo vcpkg was not found. Add "vcpkg package manager" in the Visual Studio Installer, or set VCPKG_ROOT to a clone of vcpkg. 1>&2
 exit /b 1
