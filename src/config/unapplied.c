@@ -144,6 +144,13 @@ static bool is_users_key(const char *name, apr_pool_t *pool)
            apr_fnmatch("enforce.auth.*user*", without_prefixes(name), APR_FNM_CASE_BLIND) == APR_SUCCESS;
 }
 
+static const char *protecting_value(const config_key_t *key)
+{
+    if (is_boolean(key))
+        return has_mark(key, ZK_MARK_ON) ? "true" : "false";
+    return begins_with(key->key, "ssl.") ? "FILE" : "ADDRESS";
+}
+
 /* Check NAME=VALUE at PLACE.  RAW is the value as it is written. */
 static apr_status_t check_switch(zk_config_t *config, const char *name, const char *value, const char *raw,
                                  const config_place_t *place, zk_note_t *note)
@@ -171,7 +178,7 @@ static apr_status_t check_switch(zk_config_t *config, const char *name, const ch
                             "remove it",
                             pasted != ZK_PASTED_NONE ? " because of " : "",
                             pasted != ZK_PASTED_NONE ? zk_pasted_describe(pasted, config->pool) : "", key->key,
-                            !is_boolean(key) ? "ADDRESS" : has_mark(key, ZK_MARK_ON) ? "true" : "false");
+                            protecting_value(key));
 }
 
 static apr_status_t check_switches(zk_config_t *config, const char *name, zk_note_t *note)

@@ -30,6 +30,7 @@ static void a_switch_that_is_almost_on_is_refused(void)
     config_refused("zookeeper.sessionRequireClientSASLAuth=true", "line 3", "no effect");
     config_refused("clientportAddress=127.0.0.1", "line 3", "clientPortAddress=ADDRESS");
     config_refused("zookeeper.feed.enabled=false", "line 3", "feed.enabled=false");
+    config_refused("ssl.server.truststore.location=a", "line 3", "ssl.server.trustStore.location=FILE");
     config_refused("sslquorum=true", "line 3", "sslQuorum=true");
     CU_ASSERT_EQUAL(load_with("-Dzookeeper.sslQuorum=true", ""), ZK_E_CONFIG);
     CU_ASSERT_EQUAL(load_with("-Denforce.auth.enabled=true", ""), ZK_E_CONFIG);
