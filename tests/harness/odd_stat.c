@@ -45,6 +45,16 @@ int fstat(int fd, struct stat *info)
     return query(fd, "", info, AT_EMPTY_PATH);
 }
 
+int statx(int dir, const char *path, int flags, unsigned mask, struct statx *info)
+{
+    int result = (int)syscall(SYS_statx, dir, path, flags, mask, info);
+    struct stat odd;
+
+    if (result == 0 && (mask & STATX_INO) != 0 && query(dir, path, &odd, flags) == 0)
+        info->stx_ino = odd.st_ino;
+    return result;
+}
+
 int utimensat(int dir, const char *path, const struct timespec times[2], int flags)
 {
     atomic_fetch_add(&touches, 1);
