@@ -284,6 +284,7 @@ const X509 *zk_tls_trust_anchor(const SSL_CTX *context, const X509 *issuer)
         const X509 *trusted = X509_OBJECT_get0_X509(sk_X509_OBJECT_value(all, i));
 
         if (trusted == NULL || X509_subject_name_cmp(trusted, issuer) != 0 ||
+            X509_NAME_cmp(X509_get_issuer_name(trusted), X509_get_subject_name(trusted)) != 0 ||
             X509_PUBKEY_eq(X509_get_X509_PUBKEY(trusted), X509_get_X509_PUBKEY(issuer)) != 1)
             continue;
         is_trusted = true;

@@ -14,7 +14,7 @@
 apr_status_t zk_tls_trust_load(SSL_CTX *context, const zk_tls_settings_t *settings, zk_tls_role_t role,
                                apr_array_header_t *warnings, zk_note_t *note);
 
-/* NULL unless CONTEXT trusts a certificate with the name and key of ISSUER, which may be a cross-signed copy.
+/* NULL unless CONTEXT trusts a root with the name and key of ISSUER, which may be a cross-signed copy.
  * Otherwise the copy that expires last.  A verification stops there, so the certificates above it do not matter. */
 const X509 *zk_tls_trust_anchor(const SSL_CTX *context, const X509 *issuer);
 

@@ -339,8 +339,10 @@ def test_an_expired_cross_signed_root_counts_only_without_a_trusted_copy(build, 
                '-startdate', certificates.moment(-9), '-enddate', certificates.moment(-1), '-in', root.path('ca.csr'))
     with Path(root.issue('server', '/CN=server', certificates.HERE)).open('a') as store:
         store.write(copy.stdout)
-    if not is_trusted:
-        shutil.copy(old.path('old.pem'), root.path('ca.pem'))
+    if not is_trusted:  # clients that trust only the old root do not have the renewed intermediate
+        renewed = run('openssl', 'ca', '-batch', '-notext', '-preserveDN', '-config', old.configuration,
+                      '-extensions', 'root', '-days', '90', '-in', root.path('ca.csr'))
+        Path(root.path('ca.pem')).write_text(Path(old.path('old.pem')).read_text() + renewed.stdout)
     server = certificates.with_tls(standalone(build), root).start()
     assert ('has expired' in problems(server)) == ('has expired' in server.log()) == (not is_trusted)
     run(build.tool, 'certs', 'check', server.config_path, code=0 if is_trusted else 1)
