@@ -5,6 +5,8 @@
  * too, unless ioThreads is 0. */
 #include "net/net_internal.h"
 
+#include <string.h>
+
 #include "base/bytes.h"
 #include "base/plat.h"
 #include "wire/frame.h"
@@ -24,6 +26,14 @@ int zk_net_automatic_threads(int cores, int64_t memory_bytes, bool has_layer)
     if (threads > THREADS_USUAL)
         return threads;
     return cores / 2 < THREADS_USUAL ? cores / 2 : THREADS_USUAL;
+}
+
+/* The other methods visit every socket in each pass, which is better left to the threads. */
+static bool ignores_idle_sockets(apr_pollset_t *pollset)
+{
+    const char *method = apr_pollset_method_name(pollset);
+
+    return strcmp(method, "epoll") == 0 || strcmp(method, "kqueue") == 0;
 }
 
 static void wake(void *baton)
@@ -46,7 +56,8 @@ apr_status_t zk_net_thread_layer(const zk_layer_t **made, zk_net_t *net, const z
         rv = zk_relay_create(&net->relay, threads, wake, net);
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot start %d threads for sockets (ioThreads)", threads);
-    zk_relay_share_pollset(net->relay, net->pollset);
+    if (ignores_idle_sockets(net->pollset))
+        zk_relay_share_pollset(net->relay, net->pollset);
     *made = zk_relay_layer(net->relay, layer, completes, net);
     return APR_SUCCESS;
 }

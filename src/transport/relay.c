@@ -63,7 +63,7 @@ static bool send_few(zk_relay_batch_t *batch, int count_max)
         zk_relayed_t *conn = item->conn;
         size_t taken = item->size;
 
-        if (item->what != ZK_ORDER_SEND || taken > SINGLE_BYTES_MAX ||
+        if (item->what != ZK_ORDER_SEND || taken > SINGLE_BYTES_MAX || conn->user.is_closed ||
             conn->user.sent - atomic_load(&conn->written) != taken ||
             send_directly(conn, zk_relay_item_bytes(item), &taken) != APR_SUCCESS)
             return false; /* an error is for the thread to find */

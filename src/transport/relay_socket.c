@@ -115,6 +115,7 @@ static void secure(zk_relayed_t *conn)
         conn->proof = zk_proof_hold(proof);
 }
 
+/* To be called for all input, so that it knows where the next message begins. */
 static bool is_worth_a_wake_up(zk_relayed_t *conn, const uint8_t *bytes, size_t size)
 {
     const zk_relay_layer_t *layer = conn->layer;
@@ -153,7 +154,7 @@ static void read_conn(zk_relayed_t *conn)
         zk_relay_batch_cut(thread->reports, item, rv == APR_SUCCESS ? size : 0);
         if (rv != APR_SUCCESS)
             break;
-        thread->is_due = was_due || is_worth_a_wake_up(conn, zk_relay_item_bytes(item), size);
+        thread->is_due = is_worth_a_wake_up(conn, zk_relay_item_bytes(item), size) || was_due;
         if (!conn->own.is_secured)
             secure(conn);
         if (zk_relay_has_much(thread))
@@ -179,7 +180,7 @@ bool zk_relay_read_lent(zk_relayed_t *conn, uint8_t *bytes, size_t *size, apr_st
     apr_status_t rv = can_be_lent(conn) ? zk_stream_receive(&conn->own.stream, bytes, size) : APR_EAGAIN;
 
     if (rv == APR_SUCCESS)
-        (void)is_worth_a_wake_up(conn, bytes, *size); /* the thread must know where the next message begins */
+        (void)is_worth_a_wake_up(conn, bytes, *size);
     else
         *size = 0;
     if (rv != APR_SUCCESS && !APR_STATUS_IS_EAGAIN(rv) && !APR_STATUS_IS_EINTR(rv)) {

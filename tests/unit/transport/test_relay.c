@@ -4,6 +4,7 @@
 
 #include <stdatomic.h>
 #include <string.h>
+#include <apr_portable.h>
 
 #include "base/compiler.h"
 #include "base/plat.h"
@@ -194,6 +195,32 @@ static void the_user_is_woken_for_whole_messages_only(void)
     }
 }
 
+static atomic_size_t followed_bytes;
+
+static bool count_followed(const void *baton, zk_relay_place_t *place, const uint8_t *bytes, size_t size)
+{
+    followed_bytes += size;
+    return has_semicolon(baton, place, bytes, size);
+}
+
+static void every_byte_is_followed_although_a_wake_up_is_due(void)
+{
+    enum { STREAMS = 20 };
+    const zk_layer_t *layer = zk_relay_layer(relay, NULL, count_followed, NULL);
+
+    followed_bytes = 0;
+    for (int i = 0; i < STREAMS; i++)
+        zk_relay_watch(&open_end(i, layer)->stream, NULL, 0);
+    zk_relay_flush(relay);
+    for (int i = 0; i < STREAMS; i++) { /* the thread resumes all at once */
+        send_plain(&ends[i], ";");
+        zk_relay_watch(&ends[i].stream, &ends[i], APR_POLLIN);
+    }
+    for (int i = 0; i < STREAMS; i++)
+        read_to_semicolon(&ends[i]);
+    CU_ASSERT_EQUAL(followed_bytes, STREAMS);
+}
+
 /* ---- much data ---- */
 
 /* Send LONG_BYTES from a stream that connects to an accepted one, both of the relay. */
@@ -265,6 +292,26 @@ static void what_was_sent_before_a_close_arrives(void)
     CU_ASSERT_EQUAL(apr_socket_recv(end->other, bytes, &size), APR_SUCCESS);
     CU_ASSERT_EQUAL(size, 3);
     CU_ASSERT_EQUAL(apr_socket_recv(end->other, bytes, &size), APR_EOF);
+}
+
+static void a_closed_stream_does_not_write_to_the_next_user_of_its_socket(void)
+{
+    const zk_layer_t *layer = zk_relay_layer(relay, NULL, NULL, NULL);
+    end_t *closed = open_end(0, layer), *next = open_end(1, layer);
+    apr_socket_t *socket = closed->stream.socket;
+    apr_os_sock_t descriptor;
+    apr_size_t size = 3;
+    char bytes[3];
+
+    CU_ASSERT_EQUAL(zk_stream_send(&closed->stream, "bye", &size), APR_SUCCESS);
+    zk_stream_close(&closed->stream);
+    apr_os_sock_get(&descriptor, next->stream.socket);
+    apr_os_sock_put(&socket, &descriptor, NULL); /* as when its pool is used again */
+    zk_relay_flush(relay);
+    descriptor = (apr_os_sock_t)-1;
+    apr_os_sock_put(&socket, &descriptor, NULL);
+    apr_socket_timeout_set(closed->other, apr_time_from_msec(ZK_TEST_WAIT_MS));
+    CU_ASSERT_EQUAL(apr_socket_recv(closed->other, bytes, &size), APR_SUCCESS);
 }
 
 static void sending_is_shut_down_after_the_last_byte(void)
@@ -492,6 +539,9 @@ static const zk_test_t tests[] = {
     {"unread input is reported again until it is read",
      unread_input_is_reported_again_until_it_is_read},
     {"the user is woken for whole messages only", the_user_is_woken_for_whole_messages_only},
+    {"every byte is followed although a wake-up is due", every_byte_is_followed_although_a_wake_up_is_due},
+    {"a closed stream does not write to the next user of its socket",
+     a_closed_stream_does_not_write_to_the_next_user_of_its_socket},
     {"much data arrives complete and in order", much_data_arrives_complete_and_in_order},
     {"much data arrives through a layer too", much_data_arrives_through_a_layer_too},
     {"what was sent before a close arrives", what_was_sent_before_a_close_arrives},
