@@ -90,6 +90,8 @@ static bool is_lost(const zk_config_t *config, const config_key_t *key, const ch
     bool protecting = has_mark(key, ZK_MARK_ON);
     char word[ZK_KEYWORD_BYTES];
 
+    if (strcmp(key->key, "security.auth_to_local") == 0 && strcmp(value, "DEFAULT") == 0)
+        return false;
     if (!is_boolean(key))
         return zk_config_text(config, key->key) == NULL && strcmp(value, key->text != NULL ? key->text : "") != 0 &&
                !(protecting && zk_host_is_wildcard(value));
@@ -108,6 +110,8 @@ static bool restricts(const zk_config_t *config, const config_key_t *key)
         return zk_config_has_prometheus(config);
     if (strcmp(key->key, "secureClientPortAddress") == 0) /* the server list may open that port too */
         return config->secure_client_port >= 0 || config->ssl_key_store != NULL;
+    if (strcmp(key->key, "SASLAuthenticationProvider.superPassword") == 0) /* it replaces a password of that file */
+        return zk_config_text(config, "java.security.auth.login.config") != NULL;
     return !has_mark(key, ZK_MARK_GRANTS);
 }
 
@@ -219,7 +223,7 @@ static bool is_permissive(const zk_config_t *config, const config_key_t *key, co
     if (!is_boolean(key))
         return has_mark(key, ZK_MARK_ON) && *value != '\0' && zk_host_is_wildcard(value);
     return (zk_value_same_word(value, "true") || zk_value_same_word(value, "yes") ||
-            zk_value_same_word(value, "false")) && !is_lost(config, key, value);
+            zk_value_same_word(value, "false") || zk_value_same_word(value, "no")) && !is_lost(config, key, value);
 }
 
 /* Reject TEXT if it names a protection only without the characters that no name has.  VALUE is NULL in a file. */

@@ -100,6 +100,9 @@ static void a_mistake_that_admits_nobody_causes_a_warning(void)
         config_accepted(cases[i][0]);
         CU_ASSERT_TRUE(config->ignored_setting != NULL && strstr(config->ignored_setting, cases[i][1]) != NULL);
     }
+    config_refused("\302\240SASLAuthenticationProvider.superPassword=a\njava.security.auth.login.config=/none",
+                   "line 3", "U+00A0");
+    CU_ASSERT_EQUAL(load_beside("A=-Dzookeeper.security.auth_to_local=DEFAULT", "\302\240skipACL=no"), APR_SUCCESS);
     config_refused("admin.console.enable=false", "line 3", "without the protection");
     config_refused("secureClientportAddress=127.0.0.1\nsecureClientPort=2", "line 3", "without the protection");
     config_refused("\302\240 feed.enabled=false", "line 3", "U+00A0");
