@@ -33,6 +33,7 @@ typedef struct zk_file_version {
     apr_time_t birth_time; /* 0: unknown */
     apr_time_t mtime;
     apr_off_t bytes;
+    apr_time_t ctime; /* when the version was read; chmod changes it, so zk_file_version_is_at ignores it */
 } zk_file_version_t;
 
 /* The version of the file at PATH. */

@@ -11,7 +11,7 @@ from harness.data_files import logs, snapshots, wait_until_logged
 from harness.ensemble import Ensemble
 from harness.processes import run
 from harness.server import Server
-from harness.waiting import wait_for
+from harness.waiting import let_pass, wait_for
 
 DETACHED = 'was moved, deleted or replaced'
 
@@ -124,6 +124,22 @@ def test_deleted_data_can_be_backed_up_and_does_not_return(ours, build, tmp_path
     shutil.rmtree(server.data_dir)
     run(build.program('zktool'), 'recover', '--to', server.data_dir, backup)
     assert names(server.start()) == {'old'}
+
+
+@pytest.mark.builds('native', 'windows')
+@pytest.mark.parametrize('put', [shutil.move, shutil.copy2])
+def test_a_backup_with_old_file_times_is_noticed_without_an_open_log(ours, put):
+    backup = started_with_data(Server(ours), has_open_log=False)
+    backup.stop()
+    server = Server(ours).start()
+    let_pass(0.03)  # for a later tick of the file clock
+    with server.paused():
+        snapshots(server)[0].unlink()
+        put(snapshots(backup)[-1], directories(server)[0])
+    server.wait_for_log(DETACHED)
+    with pytest.raises(ConnectionError):
+        Client(server).create('/rejected')
+    assert names(server.restart()) == {'old'}
 
 
 def recreate(directory):

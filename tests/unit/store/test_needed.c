@@ -3,6 +3,7 @@
 
 #include <apr_file_io.h>
 
+#include "base/plat_identity.h"
 #include "store/needed.h"
 
 static zk_files_loss_t check(void)
@@ -86,6 +87,55 @@ static void withdrawn_records_are_no_loss_and_the_others_stay_needed(void)
     CU_ASSERT_EQUAL(check_without("log.5"), ZK_FILES_LOST);
 }
 
+static void move(const char *from, const char *to)
+{
+    CU_ASSERT_EQUAL(apr_file_rename(fixture_path(from), fixture_path(to), zk_test_pool()), APR_SUCCESS);
+}
+
+/* Delete the file LOST and move the file "backup" to NAME, usually in the same tick of the file clock as a check. */
+static zk_files_loss_t check_restored(const char *lost, const char *name)
+{
+    apr_sleep(apr_time_from_msec(30)); /* a later tick than that of the store's own files */
+    CU_ASSERT_EQUAL(check(), ZK_FILES_COMPLETE);
+    CU_ASSERT_EQUAL(apr_file_remove(fixture_path(lost), zk_test_pool()), APR_SUCCESS);
+    move("backup", name);
+    return check();
+}
+
+static void a_snapshot_that_is_moved_in_just_after_a_check_is_a_restore(void)
+{
+    write_snapshot(0);
+    move("snapshot.0", "backup");
+    write_snapshot(3);
+    fixture_write_log(fixture_store(), 4, 6);
+    CU_ASSERT_EQUAL(check_restored("log.4", "snapshot.9"), ZK_FILES_DETACHED);
+}
+
+static void a_log_that_arrives_before_its_snapshot_is_a_restore(void)
+{
+    fixture_write_log(fixture_store(), 1, 3);
+    write_snapshot(6);
+    move("log.1", "backup");
+    CU_ASSERT_EQUAL(check_restored("snapshot.6", "log.1"), ZK_FILES_DETACHED);
+}
+
+static void an_old_ctime_rules_out_a_restore_only_if_no_copy_can_keep_it(void)
+{
+    write_snapshot(0);
+    write_snapshot(3);
+    CU_ASSERT_EQUAL(check_without("snapshot.3"), plat_copy_can_keep_ctime() ? ZK_FILES_DETACHED : ZK_FILES_LOST);
+}
+
+static void a_snapshot_that_the_store_keeps_young_is_no_restore(void)
+{
+    write_snapshot(0);
+    apr_sleep(apr_time_from_msec(30));
+    CU_ASSERT_EQUAL(apr_file_mtime_set(fixture_path("snapshot.0"), apr_time_now() / 2, zk_test_pool()), APR_SUCCESS);
+    CU_ASSERT_EQUAL(check(), ZK_FILES_COMPLETE);
+    fixture_write_log(fixture_store(), 1, 3);
+    CU_ASSERT_EQUAL(check_without("log.1"), ZK_FILES_LOST);
+}
+
 static const zk_test_t tests[] = {
     {"only the newest snapshot and logs with later records are needed",
      only_the_newest_snapshot_and_logs_with_later_records_are_needed},
@@ -94,6 +144,14 @@ static const zk_test_t tests[] = {
     {"files that a leader replaces are no loss", files_that_a_leader_replaces_are_no_loss},
     {"withdrawn records are no loss, and the others stay needed",
      withdrawn_records_are_no_loss_and_the_others_stay_needed},
+    {"a snapshot that is moved in just after a check is a restore",
+     a_snapshot_that_is_moved_in_just_after_a_check_is_a_restore},
+    {"a log that arrives before its snapshot is a restore",
+     a_log_that_arrives_before_its_snapshot_is_a_restore},
+    {"an old ctime rules out a restore only if no copy can keep it",
+     an_old_ctime_rules_out_a_restore_only_if_no_copy_can_keep_it},
+    {"a snapshot that the store keeps young is no restore",
+     a_snapshot_that_the_store_keeps_young_is_no_restore},
     {NULL, NULL}};
 
 ZK_TEST_SUITE(suite_needed, "store/needed", tests, NULL, fixture_close);
