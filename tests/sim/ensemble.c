@@ -577,6 +577,7 @@ static void epoch_saved(sim_t *sim, sim_server_t *server, const sim_disk_op_t *o
         sim_fail(sim, "I1: server %" PRId64 " takes an epoch back from %" PRId64 " to %" PRId64,
                  server->sid, *file, op->epoch);
     *file = op->epoch;
+    disk->has_no_vote &= !op->is_current;
     if (op->is_current)
         disk->restored_epoch = disk->refused_epoch = 0;
     if (disk->current_epoch > disk->accepted_epoch)
