@@ -112,7 +112,7 @@ static int64_t find_padding(const char *path, apr_pool_t *scratch)
     return rv == APR_SUCCESS && behind.only_zeros ? end : 0;
 }
 
-void zk_extra_cut_padding(const zk_data_file_t *log, apr_pool_t *scratch)
+void zk_extra_cut_padding(const zk_store_t *store, const zk_data_file_t *log, apr_pool_t *scratch)
 {
     apr_off_t last = log->bytes - 1;
     int64_t end = 0;
@@ -124,9 +124,13 @@ void zk_extra_cut_padding(const zk_data_file_t *log, apr_pool_t *scratch)
     if (apr_file_seek(file, APR_SET, &last) == APR_SUCCESS &&
         apr_file_getc(&byte, file) == APR_SUCCESS && byte == 0) /* no record ends so */
         end = find_padding(log->path, scratch);
-    if (end > 0)
-        (void)zk_disk_cut(file, end, NULL);
+    if (end == 0) {
+        (void)apr_file_close(file);
+        return;
+    }
+    zk_needed_begin_change(store, log->path);
+    (void)zk_disk_cut(file, end, NULL);
     (void)apr_file_close(file);
-    if (end > 0)
-        (void)apr_file_mtime_set(log->path, log->mtime, scratch);
+    (void)apr_file_mtime_set(log->path, log->mtime, scratch);
+    zk_needed_end_change(store, log->path, scratch);
 }

@@ -14,7 +14,7 @@ from harness.data_files import logs, snapshots, wait_until_logged
 from harness.ensemble import Ensemble
 from harness.processes import run
 from harness.server import Server
-from harness.waiting import wait_for
+from harness.waiting import let_pass, wait_for
 
 LOST = 'its transaction log is gone'
 SAVED_AGAIN = 'has saved its tree again'
@@ -380,3 +380,20 @@ def assert_keeps_writes(server):
     server.kill()
     assert ' ERROR ' not in server.log()
     assert names(server.start()) == written | {'old'}
+
+
+def test_a_log_that_the_server_is_creating_is_not_mistaken_for_a_restore(ours):
+    """The check runs between the creation of the file and the write of its header."""
+    server = Server(ours, split=True)
+    storage = disk.Disk(server)
+    server.start()
+    let_pass(0.03)  # for a later tick of the file clock
+    with ThreadPoolExecutor() as pool, storage.writes_hang():
+        connecting = pool.submit(Client, server)
+        wait_for(lambda: logs(server), 'the new log')
+        empty(server)
+        server.wait_for_log('was moved, deleted or replaced')
+    connecting.result().create('/new')
+    assert LOST not in server.log()
+    server.kill()
+    assert names(server.start()) == {'new'}

@@ -6,6 +6,7 @@
  *   write   the write fails with EIO
  *   short   half of the bytes are written, then ENOSPC
  *   full    nothing is written: ENOSPC
+ *   stall   the write waits until the control file is removed, and then succeeds
  *   sync    fdatasync or fsync fails with EIO
  *   rename  rename fails with EIO
  *   open    creating the file fails with EACCES
@@ -149,6 +150,10 @@ static int is_directory(int fd)
 /* The result of a write of SIZE bytes: -1 with errno, a short count, or -2 to write normally. */
 static ssize_t broken_write(int fd, const void *data, size_t size)
 {
+    const char *control = getenv("ZK_FAULT_FILE");
+
+    while (control != NULL && must_fail_fd("stall", fd) && access(control, F_OK) == 0)
+        usleep(1000);
     if (must_fail_fd("write", fd)) {
         errno = EIO;
         return -1;

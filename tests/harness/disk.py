@@ -61,6 +61,15 @@ class Disk:
             self._hang.unlink()
 
     @contextlib.contextmanager
+    def writes_hang(self):
+        """No write to a log returns meanwhile."""
+        self.fail('stall', '/log.')
+        try:
+            yield
+        finally:
+            self._fault.unlink()
+
+    @contextlib.contextmanager
     def reads_hang(self):
         """No log can be opened for reading meanwhile. Yields a function that tells whether the server is waiting for one."""
         self._read_hang.touch()

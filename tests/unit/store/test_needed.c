@@ -4,6 +4,7 @@
 #include <apr_file_io.h>
 
 #include "base/plat_identity.h"
+#include "store/extra.h"
 #include "store/needed.h"
 
 static zk_files_loss_t check(void)
@@ -136,6 +137,71 @@ static void a_snapshot_that_the_store_keeps_young_is_no_restore(void)
     CU_ASSERT_EQUAL(check_without("log.1"), ZK_FILES_LOST);
 }
 
+/* Write snapshot.3 and log.1, which ends at LAST_ZXID, and wait for a later tick of the file clock. */
+static void write_history(int64_t last_zxid)
+{
+    fixture_write_log(fixture_store(), 1, last_zxid);
+    write_snapshot(3);
+    CU_ASSERT_EQUAL(check(), ZK_FILES_COMPLETE);
+    apr_sleep(apr_time_from_msec(30));
+}
+
+static void a_log_that_a_start_rewrites_is_no_restore(void)
+{
+    fixture_result_t result;
+
+    write_history(3);
+    for (int start = 0; start < 2; start++) { /* the second one finds no padding, and only rewrites the records */
+        CU_ASSERT_EQUAL_FATAL(fixture_load(fixture_store(), &result), APR_SUCCESS);
+        apr_sleep(apr_time_from_msec(30));
+    }
+    CU_ASSERT_EQUAL(check_without("snapshot.3"), ZK_FILES_LOST);
+}
+
+static void a_log_that_a_purge_shortens_is_no_restore(void)
+{
+    zk_data_file_t log = {.mtime = apr_time_now()};
+
+    write_history(3);
+    log.path = fixture_path("log.1");
+    log.bytes = zk_test_size(log.path);
+    zk_extra_cut_padding(fixture_store(), &log, zk_test_pool());
+    CU_ASSERT_TRUE(zk_test_size(log.path) < log.bytes);
+    CU_ASSERT_EQUAL(check_without("snapshot.3"), ZK_FILES_LOST);
+}
+
+static void a_log_whose_records_are_withdrawn_is_no_restore(void)
+{
+    write_history(5);
+    CU_ASSERT_EQUAL(zk_store_withdraw(fixture_store(), 3, zk_test_pool(), NULL), APR_SUCCESS);
+    CU_ASSERT_EQUAL(check_without("snapshot.3"), ZK_FILES_LOST);
+}
+
+static void a_log_that_is_written_after_its_snapshot_is_no_restore(void)
+{
+    write_history(2);
+    fixture_write_log(fixture_store(), 3, 3);
+    CU_ASSERT_EQUAL(check_without("snapshot.3"), ZK_FILES_LOST);
+}
+
+static void a_log_that_arrives_after_the_store_has_changed_its_namesake_is_a_restore(void)
+{
+    write_history(2);
+    fixture_write_log(fixture_store(), 3, 3);
+    move("log.3", "backup");
+    apr_sleep(apr_time_from_msec(30));
+    move("backup", "log.3");
+    CU_ASSERT_EQUAL(check_without("snapshot.3"), ZK_FILES_DETACHED);
+}
+
+static void a_change_by_the_store_does_not_hide_another_log(void)
+{
+    write_history(2);
+    move("log.1", "log.2");
+    fixture_write_log(fixture_store(), 3, 3);
+    CU_ASSERT_EQUAL(check_without("snapshot.3"), ZK_FILES_DETACHED);
+}
+
 static const zk_test_t tests[] = {
     {"only the newest snapshot and logs with later records are needed",
      only_the_newest_snapshot_and_logs_with_later_records_are_needed},
@@ -152,6 +218,13 @@ static const zk_test_t tests[] = {
      an_old_ctime_rules_out_a_restore_only_if_no_copy_can_keep_it},
     {"a snapshot that the store keeps young is no restore",
      a_snapshot_that_the_store_keeps_young_is_no_restore},
+    {"a log that a start rewrites is no restore", a_log_that_a_start_rewrites_is_no_restore},
+    {"a log that a purge shortens is no restore", a_log_that_a_purge_shortens_is_no_restore},
+    {"a log whose records are withdrawn is no restore", a_log_whose_records_are_withdrawn_is_no_restore},
+    {"a log that is written after its snapshot is no restore", a_log_that_is_written_after_its_snapshot_is_no_restore},
+    {"a log that arrives after the store has changed its namesake is a restore",
+     a_log_that_arrives_after_the_store_has_changed_its_namesake_is_a_restore},
+    {"a change by the store does not hide another log", a_change_by_the_store_does_not_hide_another_log},
     {NULL, NULL}};
 
 ZK_TEST_SUITE(suite_needed, "store/needed", tests, NULL, fixture_close);
