@@ -1,7 +1,7 @@
 /* data_files.c -- replaces data files that another program has removed, and tells the replica if that is impossible.
  *
  *   disk thread        finds that the log is gone, and withholds the report of a client's write (disk_thread.c)
- *   snapshot thread    decides whether the directory may be repaired (store/needed.c)
+ *   snapshot thread    decides whether the directory may be repaired (store/needed_check.c)
  *   main thread        requests the snapshot; the disk thread then writes the waiting records again */
 #include "server/server_internal.h"
 

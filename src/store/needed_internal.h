@@ -1,0 +1,90 @@
+/* needed_internal.h -- declares the state that needed.c tracks and needed_check.c compares with the disk. */
+#ifndef ZK_STORE_NEEDED_INTERNAL_H
+#define ZK_STORE_NEEDED_INTERNAL_H
+
+#include "store/file_identity.h"
+#include "store/needed.h"
+#include "store/own_changes.h"
+
+typedef struct needed_file {
+    char *path;   /* owned */
+    int64_t zxid; /* of its last transaction */
+    int64_t bytes;
+    zk_identity_t identity; /* known for a log that this process has loaded or created */
+    zk_data_state_t state;    /* as zk_needed_doubt_log reported it */
+    zk_file_version_t version; /* known only for the snapshot */
+} needed_file_t;
+
+typedef struct opened_dir {
+    const char *path, *lock_path;
+    zk_identity_t identity, lock;
+    bool lacked_lock; /* at the last check */
+} opened_dir_t;
+
+struct zk_needed {
+    apr_pool_t *pool; /* has this struct */
+    atomic_int references;
+    apr_thread_mutex_t *mutex;
+    opened_dir_t dirs[2]; /* the first has the snapshots, the last has the logs */
+    size_t dirs_count;
+    needed_file_t snapshot; /* path NULL: there is none */
+    needed_file_t *logs;
+    size_t logs_count;
+    apr_time_t known_until; /* a snapshot file with a later ctime was touched by another program */
+    atomic_bool expects_snapshot; /* unless this process is putting one in place */
+    zk_own_change_t *changes;     /* to logs, after known_until */
+    atomic_bool is_watched;       /* zk_needed_check has run, so the store belongs to a running server */
+    atomic_bool is_reclaiming;    /* it is repairing an emptied directory */
+    atomic_bool is_detached;      /* at the last zk_needed_verify */
+    atomic_bool is_doubted;       /* zk_needed_is_stored has to look at all files */
+    bool is_beyond_repair;        /* at the last check */
+    _Atomic(int64_t) epoch;       /* of the last zk_needed_save_epoch */
+    bool compresses;
+    apr_file_t *newest; /* the newest data file, in a pool of its own; may be NULL */
+    bool newest_had_links, is_newest_a_snapshot;
+};
+
+/* A copy of what is tracked, for use without the mutex. */
+typedef struct needed_view {
+    opened_dir_t dirs[2];
+    size_t dirs_count;
+    needed_file_t *files; /* the current log is the last one */
+    size_t count;
+    bool ends_with_log; /* that this process has loaded or created */
+    apr_time_t known_until;
+} needed_view_t;
+
+/* A pool that any thread may use.  The caller destroys it. */
+apr_pool_t *zk_needed_create_pool(void);
+
+/* Does PATH name a log, and not a snapshot? */
+bool zk_needed_is_log(const char *path);
+
+/* Identify the lock file at PATH, and keep it open until POOL is destroyed. */
+zk_identity_t zk_needed_hold_lock(const char *path, apr_pool_t *pool);
+
+/* Is FILE still at its path, with all its bytes? */
+zk_data_state_t zk_needed_state(const needed_file_t *file, apr_pool_t *scratch);
+
+/* Take the mutex.  Returns NULL for a STORE that was not opened. */
+struct zk_needed *zk_needed_lock(const zk_store_t *store);
+
+/* Drop the logs that the snapshot covers, and release the mutex. */
+void zk_needed_unlock(struct zk_needed *needed);
+
+/* Has the newest data file lost all its names? */
+bool zk_needed_is_newest_deleted(zk_needed_t *needed);
+
+/* Copy what is tracked into POOL. */
+needed_view_t zk_needed_view(zk_needed_t *needed, apr_pool_t *pool);
+
+/* No other program has put a data file there before TIME. */
+void zk_needed_advance_known(const zk_store_t *store, apr_time_t time);
+
+/* This process has given the log at PATH the ctime CHANGED. */
+void zk_needed_record_change(const zk_store_t *store, const char *path, apr_time_t changed);
+
+/* This process has loaded, written or touched the file at PATH, which may be the snapshot. */
+void zk_needed_record_version(const zk_store_t *store, const char *path, apr_pool_t *scratch);
+
+#endif
