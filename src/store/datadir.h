@@ -60,6 +60,7 @@ struct zk_store {
     const char *snapshot_dir;
     const char *log_dir;
     bool separate;             /* the two are different directories */
+    int64_t history_id;        /* of separate directories (owner.c) */
     bool lacks_logs;           /* this start does without logs that the last server wrote */
     atomic_bool is_damaged;    /* see zk_store_ignore_data */
     const char *aside;         /* NULL, or the suffix of the files put aside that are read
@@ -87,9 +88,6 @@ typedef struct zk_data_file {
     apr_time_t mtime;
     int parts; /* of the name; 2 for a plain one */
 } zk_data_file_t;
-
-/* The process that took the lock of the folder DIR last; 0: not known. */
-int64_t zk_store_owner(const char *dir, apr_pool_t *pool);
 
 /* Parse NAME as KIND ("log" or "snapshot").  Returns false when it is not a data file of that kind;
  * else *ZXID is not negative and *PARTS (may be NULL) is the number of parts of the name. */
@@ -128,8 +126,8 @@ apr_status_t zk_store_install_under_way(const zk_store_t *store, zk_data_file_t 
 /* Finish that install, if there is one. */
 apr_status_t zk_store_finish_install(zk_store_t *store, apr_pool_t *scratch, zk_note_t *note);
 
-/* Refuse with ZK_E_CONFIG when STORE's log directory is missing or empty and cannot be the one that
- * the logs of its snapshots were written to, and with ZK_E_NO_SNAPSHOT in the opposite case.  Changes no file. */
+/* Refuse with ZK_E_CONFIG when STORE's log directory cannot be the one that the logs of its snapshots were written to,
+ * and with ZK_E_NO_SNAPSHOT when the snapshots of its logs are missing.  Changes no file. */
 apr_status_t zk_store_find_lost_logs(zk_store_t *store, apr_pool_t *scratch, zk_note_t *note);
 
 /* Replace the deleted lock file of the snapshot directory or the separate log directory; it is held by POOL. */

@@ -18,7 +18,8 @@
  * the logs that were moved away.
  *
  * A missing mount of dataDir leaves logs without snapshots and epochs.  Those logs are not damaged, and may be the only
- * copy of their writes, so a member must not rename them. */
+ * copy of their writes, so a member must not rename them.  If there are no logs either, the server begins a new
+ * history, whose logs do not belong to the snapshots that return later (owner.c). */
 #include "store/lost_logs.h"
 
 #include <inttypes.h>
@@ -33,6 +34,7 @@
 #include "store/datadir.h"
 #include "store/held.h"
 #include "store/logged.h"
+#include "store/owner.h"
 
 /* False also if that is unknown, so each caller must then refuse the start. */
 static bool is_there(const char *dir, const char *name, apr_pool_t *scratch)
@@ -106,7 +108,7 @@ static bool are_elsewhere(const zk_store_t *store, const char *last, apr_pool_t 
     if (!store->separate) /* without our lock file LAST is where a mount is missing */
         return last != NULL &&
                (may_have_logs(last, scratch) || !is_there(last, ZK_STORE_LOCK_NAME, scratch));
-    if (is_there(store->log_dir, ZK_STORE_LOCK_NAME, scratch))
+    if (is_there(store->log_dir, ZK_STORE_LOCK_NAME, scratch) && !zk_owner_histories_differ(store, scratch))
         return false;
     return last == NULL || strcmp(last, store->log_dir) == 0 ||
            apr_stat(&info, last, APR_FINFO_TYPE, scratch) != APR_SUCCESS || may_have_logs(last, scratch);
@@ -130,6 +132,15 @@ static bool are_given_up(const zk_store_t *store, apr_pool_t *scratch)
            is_there(store->options.data_dir, "initialize", scratch);
 }
 
+/* May a server start with only the logs of STORE, which begin at FIRST?  ZooKeeper 3.4 wrote no first snapshot.  But if
+ * only the log directory has our lock file, a dataDir is missing that can hold a restore or a member's epochs. */
+static bool are_enough(const zk_store_t *store, int64_t first, apr_pool_t *scratch)
+{
+    return zk_store_is_first_zxid(first) && !store->options.others_vote &&
+           (is_there(store->snapshot_dir, ZK_STORE_LOCK_NAME, scratch) ||
+            !is_there(store->log_dir, ZK_STORE_LOCK_NAME, scratch));
+}
+
 /* STORE has no snapshot, and its logs begin at FIRST. */
 static apr_status_t refuse_empty_data_dir(const zk_store_t *store, int64_t first, apr_pool_t *scratch, zk_note_t *note)
 {
@@ -137,8 +148,7 @@ static apr_status_t refuse_empty_data_dir(const zk_store_t *store, int64_t first
     apr_status_t rv;
 
     if (!store->separate || store->options.trust_empty_snapshot ||
-        is_there(store->snapshot_dir, "currentEpoch", scratch) ||
-        (zk_store_is_first_zxid(first) && !store->options.others_vote))
+        is_there(store->snapshot_dir, "currentEpoch", scratch) || are_enough(store, first, scratch))
         return APR_SUCCESS;
     rv = zk_store_check_misplaced(store, scratch, note);
     if (rv == APR_SUCCESS)
@@ -154,6 +164,16 @@ static apr_status_t refuse_empty_data_dir(const zk_store_t *store, int64_t first
                          "use 'zktool recover'"
                        : "put a snapshot from a backup there, or start once with snapshot.trust.empty=true to serve "
                          "only what the logs have");
+}
+
+static apr_status_t refuse_other_history(const zk_store_t *store, zk_note_t *note)
+{
+    return zk_note(note, ZK_E_CONFIG,
+                   "the transaction logs in '%s' were written with another dataDir than '%s', for example while a "
+                   "volume was not mounted; nothing was changed. Mount both volumes and start again. To give up the "
+                   "writes in these logs, rename their directory. If they do belong to these snapshots, remove the "
+                   "file " ZK_STORE_OWNER_NAME " beside them",
+                   store->log_dir, store->options.data_dir);
 }
 
 /* Did a start with another dataDir rename logs that continue the snapshot of NEWEST?  A start with this dataDir would
@@ -187,8 +207,10 @@ apr_status_t zk_store_find_lost_logs(zk_store_t *store, apr_pool_t *scratch, zk_
         rv = zk_data_files_list(&logs, &logs_count, store->log_dir, "log", scratch, note);
     if (rv == APR_SUCCESS && snapshots == 0 && logs_count > 0)
         return refuse_empty_data_dir(store, logs[0].zxid, scratch, note);
-    if (rv != APR_SUCCESS || snapshots == 0 || logs_count > 0)
+    if (rv != APR_SUCCESS || snapshots == 0)
         return rv;
+    if (logs_count > 0)
+        return zk_owner_histories_differ(store, scratch) ? refuse_other_history(store, note) : APR_SUCCESS;
     if (were_renamed_by_other(store, files[snapshots - 1].zxid, scratch)) {
         store->lacks_logs = are_given_up(store, scratch);
         return store->lacks_logs ? APR_SUCCESS

@@ -30,6 +30,7 @@
 #include "cli/output.h"
 #include "config/config.h"
 #include "store/datadir.h"
+#include "store/owner.h"
 #include "zkserver/pid_file.h"
 
 #define PID_FILE_NAME "zookeeper_server.pid"
@@ -295,7 +296,7 @@ static bool is_named(const char *program, const char *name)
 /* For a file system without locks: is the server that opened DIR last still running? */
 static bool is_owner_running(const char *dir, apr_pool_t *scratch)
 {
-    int64_t pid = zk_store_owner(apr_pstrcat(scratch, dir, "/" ZK_STORE_VERSION_DIR, NULL), scratch);
+    int64_t pid = zk_owner_process(apr_pstrcat(scratch, dir, "/" ZK_STORE_VERSION_DIR, NULL), scratch);
     const char *program;
 
     if (pid <= 0 || pid == plat_process_id() || !plat_process_alive(pid))
@@ -325,7 +326,7 @@ bool zk_instance_holds_lock(const char *dir, apr_pool_t *scratch)
 /* The process that has locked the data directory last; 0: unknown. */
 static int64_t last_owner(const zk_instance_t *instance)
 {
-    return zk_store_owner(
+    return zk_owner_process(
         apr_pstrcat(instance->pool, instance->data_dir, "/" ZK_STORE_VERSION_DIR, NULL),
         instance->pool);
 }

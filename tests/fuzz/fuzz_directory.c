@@ -11,6 +11,7 @@
 #include "base/log.h"
 #include "base/plat.h"
 #include "store/extra.h"
+#include "store/owner.h"
 #include "zktool/archive_files.h"
 
 static void read_metadata(const char *dir, apr_pool_t *pool)
@@ -27,7 +28,7 @@ static void read_metadata(const char *dir, apr_pool_t *pool)
     ZK_ASSERT(extra.records >= 0 && extra.bytes >= 0);
     ZK_ASSERT(zk_archive_may_claim(&may_claim, dir, &claimant, pool, &note) == APR_SUCCESS);
     (void)zk_archive_checkpoint_read(dir, pool);
-    (void)zk_store_owner(dir, pool);
+    (void)zk_owner_process(dir, pool);
     (void)zk_tool_is_archived(dir, pool);
 }
 

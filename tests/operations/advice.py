@@ -92,6 +92,9 @@ def follow(operator, machine):
     if not machine.alive():
         output = machine.output()
         operator.stop([machine])
+        if machine.began_anew and 'To give up the writes in these logs, rename their directory' in output:
+            operator.empty([machine], 'log', 'directory')
+            return 'different histories'
         for problem, pattern, action in AT_STARTUP:
             if found := re.search(pattern, output):
                 action(operator, machine, *found.groups())

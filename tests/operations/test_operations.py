@@ -21,6 +21,12 @@ PLANS = {
     'restored after a trial': 'ensemble; settle; save 3; kill 123; empty 12 both directory; start 12; trial; stop 12; recover 3 3; settle',
     'forced': 'ensemble; force 1 emptied; settle',
     'all logs lost': 'ensemble split; settle; restart 123; write; stop 123; empty 123 log files; settle',
+    'dataDir not mounted after a restore':
+        'standalone split; settle; save 1; stop 1; recover 1 1; start 1; stop 1; hide 1 data; start 1; write; settle',
+    'no dataDir and no logs':
+        'standalone split; settle; write; restart 1; stop 1; empty 1 log files; hide 1 data; start 1; write; settle',
+    'standalone without its dataDir':
+        'ensemble split; settle; stop 123; hide 3 data; alone 3; write; start 12; write; settle',
     'larger disk': 'standalone; settle; relocate 1 both copy; write; rescue; settle',
     'larger disk in a quorum': 'ensemble; settle; stop 2; relocate 1 both copy; write; kill 13; start 12; settle',
     'all directories deleted': 'ensemble; settle; empty 123 both directory; rescue; settle',
