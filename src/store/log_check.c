@@ -1,4 +1,4 @@
-/* log_check.c -- finds out whether another program has deleted, truncated or overwritten the open log.
+/* log_check.c -- finds out whether another program has deleted, truncated or overwritten a log.
  *
  * The result can stop a server from acknowledging writes, so only proof counts.  A failed read is no proof.  Neither
  * is an inode number, which some file systems change, so files are compared by the bytes that were written last. */
@@ -47,4 +47,18 @@ bool zk_log_check_is_other(const char *path, const zk_log_tail_t *tail, apr_pool
     is_other = lacks_tail(file, tail);
     (void)apr_file_close(file);
     return is_other;
+}
+
+bool zk_log_check_is_older_copy(const char *path, int64_t end, apr_pool_t *scratch)
+{
+    apr_file_t *file;
+    uint8_t last;
+    bool is_padding;
+
+    if (end <= ZK_TXNLOG_HEADER_BYTES ||
+        apr_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, APR_FPROT_OS_DEFAULT, scratch) != APR_SUCCESS)
+        return false;
+    is_padding = plat_file_read_at(file, &last, 1, end - 1) == APR_SUCCESS && last == 0;
+    (void)apr_file_close(file);
+    return is_padding;
 }

@@ -1,4 +1,4 @@
-/* log_check.h -- finds out whether another program has deleted, truncated or overwritten the open log. */
+/* log_check.h -- finds out whether another program has deleted, truncated or overwritten a log. */
 #ifndef ZK_STORE_LOG_CHECK_H
 #define ZK_STORE_LOG_CHECK_H
 
@@ -24,5 +24,8 @@ zk_data_state_t zk_log_check_content(apr_file_t *file, const zk_log_tail_t *tail
 
 /* Is there a file at PATH that does not contain TAIL? */
 bool zk_log_check_is_other(const char *path, const zk_log_tail_t *tail, apr_pool_t *scratch);
+
+/* Does the closed log at PATH have padding where its last record ended, at END?  An older copy does. */
+bool zk_log_check_is_older_copy(const char *path, int64_t end, apr_pool_t *scratch);
 
 #endif

@@ -26,8 +26,9 @@
 /* The lock file and the newest data file stay this young, so that a cleanup job that selects by age spares them. */
 enum { AGE_SECONDS_MAX = 60 };
 
-/* File times come from a clock that advances in ticks, of up to 10 ms on Linux and 16 ms on Windows. */
-enum { FILE_CLOCK_LAG_MS = 50 };
+/* File times come from a clock that advances in ticks, of up to 10 ms on Linux and 16 ms on Windows.  Some file
+ * systems also round them down to one or two seconds. */
+enum { FILE_CLOCK_LAG_MS = 50, FILE_TIME_ROUNDING_MS = 2000 };
 
 /* ---- the check ---- */
 
@@ -49,7 +50,8 @@ static bool has_current_log(const needed_view_t *view, apr_pool_t *scratch)
 {
     const needed_file_t *log = view->ends_with_log ? &view->files[view->count - 1] : NULL;
 
-    return log != NULL && log->state == ZK_DATA_IN_PLACE && is_at(log->path, log->identity, scratch);
+    return log != NULL && log->state == ZK_DATA_IN_PLACE && is_at(log->path, log->identity, scratch) &&
+           !zk_needed_is_older_copy(log, scratch);
 }
 
 /* Can the snapshot at PATH, with CTIME, have arrived or changed since the files were last complete?  Where a copy can
@@ -283,7 +285,8 @@ static bool was_moved_along(const needed_file_t *file, const opened_dir_t *dir, 
 
 static bool is_at_its_path(const needed_file_t *file, apr_pool_t *scratch)
 {
-    return zk_identity_inspect(file->path, (zk_identity_t){0}, file->bytes, scratch) == ZK_DATA_IN_PLACE;
+    return zk_identity_inspect(file->path, (zk_identity_t){0}, file->bytes, scratch) == ZK_DATA_IN_PLACE &&
+           !zk_needed_is_older_copy(file, scratch);
 }
 
 /* A member that starts with an older epoch than that of its log has no vote, so its writes would not count. */
@@ -442,6 +445,15 @@ static void reclaim(zk_store_t *store, const needed_view_t *view, apr_pool_t *sc
     }
 }
 
+/* How much earlier than a change its file time can be, in the directories of VIEW. */
+static apr_interval_time_t file_time_lag(const needed_view_t *view, apr_pool_t *scratch)
+{
+    for (size_t i = 0; i < view->dirs_count; i++)
+        if (apr_time_usec(zk_file_version_read(view->dirs[i].path, scratch).ctime) == 0)
+            return apr_time_from_msec(FILE_CLOCK_LAG_MS + FILE_TIME_ROUNDING_MS);
+    return apr_time_from_msec(FILE_CLOCK_LAG_MS);
+}
+
 static zk_files_loss_t check(zk_store_t *store, bool must_store, apr_pool_t *scratch, zk_note_t *note)
 {
     const apr_time_t began = apr_time_now();
@@ -461,7 +473,7 @@ static zk_files_loss_t check(zk_store_t *store, bool must_store, apr_pool_t *scr
         zk_note(note, APR_SUCCESS, "'%s' was deleted or truncated", lost->path);
         return lost->zxid == ZK_NEEDED_OPEN ? ZK_FILES_LOST_OPEN_LOG : ZK_FILES_LOST;
     }
-    zk_needed_advance_known(store, began - apr_time_from_msec(FILE_CLOCK_LAG_MS));
+    zk_needed_advance_known(store, began - file_time_lag(&view, scratch));
     if (view.count > 0 && keep_young(view.files[view.count - 1].path, scratch))
         zk_needed_record_version(store, view.files[view.count - 1].path, scratch);
     for (size_t i = 0; i < view.dirs_count; i++)

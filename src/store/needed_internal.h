@@ -63,6 +63,9 @@ bool zk_needed_is_log(const char *path);
 /* Identify the lock file at PATH, and keep it open until POOL is destroyed. */
 zk_identity_t zk_needed_hold_lock(const char *path, apr_pool_t *pool);
 
+/* Is FILE a closed log, and does its path lead to an older copy?  That can have the same size and inode number. */
+bool zk_needed_is_older_copy(const needed_file_t *file, apr_pool_t *scratch);
+
 /* Is FILE still at its path, with all its bytes? */
 zk_data_state_t zk_needed_state(const needed_file_t *file, apr_pool_t *scratch);
 

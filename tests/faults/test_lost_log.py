@@ -2,6 +2,7 @@
 
 import os
 import shutil
+import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -220,6 +221,29 @@ def test_a_backup_with_the_current_snapshot_is_not_undone(ours, script):
     with pytest.raises(ConnectionError):
         client.create('/new')
     assert names(server.restart()) == {'old'}
+
+
+def test_a_restore_is_noticed_with_file_times_in_whole_seconds(ours):
+    server = Server(ours, env={'LD_PRELOAD': disk.library('odd_stat'), 'ZK_ODD_STAT': 'seconds'})
+    client = start(server)
+    run_script(server, 'mkdir ../saved; cp -a log.* snapshot.* ../saved')
+    client.create('/unwanted')
+    let_pass(2.85 - time.time() % 1)  # late in a second, so that a check has usually run in it
+    run_script(server, 'rm log.* snapshot.*; cp -a ../saved/* .')
+    with pytest.raises(ConnectionError):
+        client.create('/new')
+    assert names(server.restart()) == {'old'}
+
+
+def test_a_later_snapshot_beside_intact_files_takes_effect_at_the_next_start(ours):
+    source, server = Server(ours), Server(ours)
+    Client(source.start()).do_all(w.CREATE, (w.create(f'/n{i}') for i in range(20)))
+    restored = names(source.restart())
+    source.stop()
+    client = start(server)
+    shutil.copy(snapshots(source)[-1], logs(server)[-1].parent)
+    client.create('/new')
+    assert names(server.restart()) == restored
 
 
 @pytest.mark.parametrize('command', ['health', 'stop', 'restart'])

@@ -6,6 +6,7 @@
 #include "base/plat_identity.h"
 #include "store/extra.h"
 #include "store/needed.h"
+#include "store/txnlog_read.h"
 
 static zk_files_loss_t check(void)
 {
@@ -202,6 +203,37 @@ static void a_change_by_the_store_does_not_hide_another_log(void)
     CU_ASSERT_EQUAL(check_without("snapshot.3"), ZK_FILES_DETACHED);
 }
 
+/* Replace the records of the log NAME with padding, without changing its size or inode number. */
+static void overwrite_with_older_copy(const char *name)
+{
+    const size_t size = (size_t)zk_test_size(fixture_path(name)) - ZK_TXNLOG_HEADER_BYTES;
+    apr_off_t offset = ZK_TXNLOG_HEADER_BYTES;
+    apr_file_t *file;
+
+    CU_ASSERT_EQUAL_FATAL(apr_file_open(&file, fixture_path(name), APR_FOPEN_WRITE, 0, zk_test_pool()), APR_SUCCESS);
+    CU_ASSERT_EQUAL(apr_file_seek(file, APR_SET, &offset), APR_SUCCESS);
+    CU_ASSERT_EQUAL(apr_file_write_full(file, apr_pcalloc(zk_test_pool(), size), size, NULL), APR_SUCCESS);
+    apr_file_close(file);
+}
+
+static void an_older_copy_of_a_closed_log_is_a_loss(void)
+{
+    write_history(6);
+    fixture_write_log(fixture_store(), 7, 9);
+    CU_ASSERT_TRUE(zk_needed_is_stored(fixture_store(), zk_test_pool()));
+    overwrite_with_older_copy("log.1");
+    CU_ASSERT_FALSE(zk_needed_is_stored(fixture_store(), zk_test_pool()));
+    CU_ASSERT_EQUAL(check(), ZK_FILES_LOST);
+}
+
+static void an_older_copy_of_the_last_log_with_a_snapshot_is_a_restore(void)
+{
+    write_history(6);
+    overwrite_with_older_copy("log.1");
+    move("snapshot.3", "snapshot.0");
+    CU_ASSERT_EQUAL(check(), ZK_FILES_DETACHED);
+}
+
 static const zk_test_t tests[] = {
     {"only the newest snapshot and logs with later records are needed",
      only_the_newest_snapshot_and_logs_with_later_records_are_needed},
@@ -225,6 +257,9 @@ static const zk_test_t tests[] = {
     {"a log that arrives after the store has changed its namesake is a restore",
      a_log_that_arrives_after_the_store_has_changed_its_namesake_is_a_restore},
     {"a change by the store does not hide another log", a_change_by_the_store_does_not_hide_another_log},
+    {"an older copy of a closed log is a loss", an_older_copy_of_a_closed_log_is_a_loss},
+    {"an older copy of the last log with a snapshot is a restore",
+     an_older_copy_of_the_last_log_with_a_snapshot_is_a_restore},
     {NULL, NULL}};
 
 ZK_TEST_SUITE(suite_needed, "store/needed", tests, NULL, fixture_close);
