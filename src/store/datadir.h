@@ -61,6 +61,7 @@ struct zk_store {
     const char *log_dir;
     bool separate;             /* the two are different directories */
     int64_t history_id;        /* of separate directories (owner.c) */
+    int64_t used_history_id;   /* the last one with which a start found data */
     bool lacks_logs;           /* this start does without logs that the last server wrote */
     atomic_bool is_damaged;    /* see zk_store_ignore_data */
     const char *aside;         /* NULL, or the suffix of the files put aside that are read

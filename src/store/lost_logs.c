@@ -108,7 +108,7 @@ static bool are_elsewhere(const zk_store_t *store, const char *last, apr_pool_t 
     if (!store->separate) /* without our lock file LAST is where a mount is missing */
         return last != NULL &&
                (may_have_logs(last, scratch) || !is_there(last, ZK_STORE_LOCK_NAME, scratch));
-    if (is_there(store->log_dir, ZK_STORE_LOCK_NAME, scratch) && !zk_owner_histories_differ(store, scratch))
+    if (is_there(store->log_dir, ZK_STORE_LOCK_NAME, scratch) && !zk_owner_is_other_log_dir(store, scratch))
         return false;
     return last == NULL || strcmp(last, store->log_dir) == 0 ||
            apr_stat(&info, last, APR_FINFO_TYPE, scratch) != APR_SUCCESS || may_have_logs(last, scratch);
@@ -166,16 +166,6 @@ static apr_status_t refuse_empty_data_dir(const zk_store_t *store, int64_t first
                          "only what the logs have");
 }
 
-static apr_status_t refuse_other_history(const zk_store_t *store, zk_note_t *note)
-{
-    return zk_note(note, ZK_E_CONFIG,
-                   "the transaction logs in '%s' were written with another dataDir than '%s', for example while a "
-                   "volume was not mounted; nothing was changed. Mount both volumes and start again. To give up the "
-                   "writes in these logs, rename their directory. If they do belong to these snapshots, remove the "
-                   "file " ZK_STORE_OWNER_NAME " beside them",
-                   store->log_dir, store->options.data_dir);
-}
-
 /* Did a start with another dataDir rename logs that continue the snapshot of NEWEST?  A start with this dataDir would
  * have renamed the snapshots too, and would have left the member without a vote until it had a leader's state. */
 static bool were_renamed_by_other(const zk_store_t *store, int64_t newest, apr_pool_t *scratch)
@@ -210,7 +200,7 @@ apr_status_t zk_store_find_lost_logs(zk_store_t *store, apr_pool_t *scratch, zk_
     if (rv != APR_SUCCESS || snapshots == 0)
         return rv;
     if (logs_count > 0)
-        return zk_owner_histories_differ(store, scratch) ? refuse_other_history(store, note) : APR_SUCCESS;
+        return store->separate ? zk_owner_check_logs(store->snapshot_dir, store->log_dir, scratch, note) : APR_SUCCESS;
     if (were_renamed_by_other(store, files[snapshots - 1].zxid, scratch)) {
         store->lacks_logs = are_given_up(store, scratch);
         return store->lacks_logs ? APR_SUCCESS

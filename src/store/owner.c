@@ -16,12 +16,16 @@
 #include "base/file.h"
 #include "base/plat.h"
 #include "store/datadir.h"
+#include "store/txnlog_read.h"
 
 #define HISTORY_PREFIX "history "
 
+enum { RECORD_BYTES_MAX = 1 << 30 };
+
 typedef struct history {
-    int64_t id;        /* 0: unknown */
+    int64_t id;        /* the time at which it was chosen; 0: unknown */
     int64_t member_id; /* 0: a standalone server or a tool */
+    int64_t used_id;   /* the last ID with which a start found data; 0: none */
 } history_t;
 
 void zk_owner_write(const zk_store_t *store, const char *dir, apr_pool_t *scratch)
@@ -32,8 +36,9 @@ void zk_owner_write(const zk_store_t *store, const char *dir, apr_pool_t *scratc
     apr_status_t rv;
 
     if (store->separate)
-        text = apr_psprintf(scratch, "%s" HISTORY_PREFIX "%" APR_INT64_T_FMT " %" APR_INT64_T_FMT "\n", text,
-                            store->history_id, store->options.member_id);
+        text = apr_psprintf(scratch,
+                            "%s" HISTORY_PREFIX "%" APR_INT64_T_FMT " %" APR_INT64_T_FMT " %" APR_INT64_T_FMT "\n",
+                            text, store->history_id, store->options.member_id, store->used_history_id);
     /* In place, because on a full disk the file would otherwise keep the process id of an earlier server. */
     rv = zk_disk_write_file(path, text, ZK_FILE_IN_PLACE, NULL, scratch, NULL);
     if (APR_STATUS_IS_EACCES(rv) && apr_file_remove(path, scratch) == APR_SUCCESS) /* left by another account */
@@ -50,49 +55,78 @@ int64_t zk_owner_process(const char *dir, apr_pool_t *scratch)
 
 static history_t read_history(const char *dir, apr_pool_t *scratch)
 {
+    history_t history = {0};
     zk_marker_t owner;
     char *end;
-    int64_t id;
 
     (void)zk_marker_read(&owner, dir, ZK_STORE_OWNER_NAME, scratch, NULL);
     if (owner.texts[1] == NULL || !zk_str_starts_with(zk_str(owner.texts[1]), HISTORY_PREFIX))
-        return (history_t){0};
-    id = apr_strtoi64(owner.texts[1] + sizeof(HISTORY_PREFIX) - 1, &end, 10);
-    return *end == ' ' ? (history_t){.id = id, .member_id = apr_strtoi64(end, NULL, 10)} : (history_t){0};
+        return history;
+    history.id = apr_strtoi64(owner.texts[1] + sizeof(HISTORY_PREFIX) - 1, &end, 10);
+    history.member_id = apr_strtoi64(end, &end, 10);
+    history.used_id = apr_strtoi64(end, NULL, 10);
+    return *end == ' ' ? history : (history_t){0};
 }
 
-/* The history ID of the files of KIND in DIR; 0 if it is unknown, or if there are none. */
-static int64_t history_of_files(const char *dir, const char *kind, apr_pool_t *scratch)
+/* The zxid in the name of the newest file of KIND in DIR; -1 if there is none. */
+static int64_t newest_zxid(const char *dir, const char *kind, apr_pool_t *scratch)
 {
     const zk_data_file_t *files;
     size_t count;
 
-    return zk_data_files_list(&files, &count, dir, kind, scratch, NULL) != APR_SUCCESS || count > 0
-               ? read_history(dir, scratch).id
-               : 0;
+    (void)zk_data_files_list(&files, &count, dir, kind, scratch, NULL);
+    return count > 0 ? files[count - 1].zxid : -1;
 }
 
-int64_t zk_owner_choose_history(const zk_store_t *store, apr_pool_t *scratch)
+void zk_owner_choose_history(zk_store_t *store, apr_pool_t *scratch)
 {
-    int64_t id;
+    const history_t before = read_history(store->log_dir, scratch);
+    const bool has_logs = newest_zxid(store->log_dir, "log", scratch) >= 0;
+    const int64_t snapshot_zxid = newest_zxid(store->snapshot_dir, "snapshot", scratch);
 
-    if (!store->separate)
-        return 0;
     /* The log directory's ID comes first, because its owner file is written last. */
-    id = history_of_files(store->log_dir, "log", scratch);
-    if (id == 0)
-        id = history_of_files(store->snapshot_dir, "snapshot", scratch);
-    return id != 0 ? id : apr_time_now();
+    store->history_id = has_logs ? before.id : 0;
+    if (store->history_id == 0 && snapshot_zxid >= 0)
+        store->history_id = read_history(store->snapshot_dir, scratch).id;
+    if (store->history_id == 0)
+        store->history_id = apr_time_now();
+    if (has_logs || snapshot_zxid > 0)
+        store->used_history_id = store->history_id;
+    else
+        store->used_history_id = before.used_id != 0 ? before.used_id : before.id;
 }
 
-bool zk_owner_histories_differ(const zk_store_t *store, apr_pool_t *scratch)
+static bool differ(history_t a, history_t b)
 {
-    history_t snapshots, logs;
+    return a.id != 0 && b.id != 0 && a.id != b.id &&
+           (a.member_id == b.member_id || a.member_id == 0 || b.member_id == 0);
+}
 
-    if (!store->separate)
-        return false;
-    snapshots = read_history(store->snapshot_dir, scratch);
-    logs = read_history(store->log_dir, scratch);
-    return snapshots.id != 0 && logs.id != 0 && snapshots.id != logs.id &&
-           (snapshots.member_id == logs.member_id || snapshots.member_id == 0 || logs.member_id == 0);
+bool zk_owner_is_other_log_dir(const zk_store_t *store, apr_pool_t *scratch)
+{
+    const history_t snapshots = read_history(store->snapshot_dir, scratch);
+    const history_t logs = read_history(store->log_dir, scratch);
+
+    return differ(snapshots, logs) && snapshots.id != logs.used_id;
+}
+
+apr_status_t zk_owner_check_logs(const char *snapshot_dir, const char *log_dir, apr_pool_t *scratch, zk_note_t *note)
+{
+    const history_t history = read_history(log_dir, scratch);
+    const zk_data_file_t *logs;
+    size_t count;
+
+    if (history.id == 0 || !differ(read_history(snapshot_dir, scratch), history) ||
+        newest_zxid(snapshot_dir, "snapshot", scratch) < 0)
+        return APR_SUCCESS;
+    (void)zk_data_files_list(&logs, &count, log_dir, "log", scratch, NULL);
+    /* The ID says nothing about logs that are older, and were moved here. */
+    if (count == 0 || zk_txnlog_began_before(logs[0].path, RECORD_BYTES_MAX, apr_time_as_msec(history.id), scratch))
+        return APR_SUCCESS;
+    return zk_note(note, ZK_E_CONFIG,
+                   "the snapshots in '%s' and the transaction logs in '%s' belong to different histories, because the "
+                   "server once started without data, for example while a volume was not mounted. If they do belong "
+                   "together, remove '%s/" ZK_STORE_OWNER_NAME "'. Otherwise, check the mounts, and rename the "
+                   "directory whose writes you give up; see \"Missing snapshots\" in the manual",
+                   snapshot_dir, log_dir, log_dir);
 }

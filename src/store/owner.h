@@ -10,10 +10,13 @@ void zk_owner_write(const zk_store_t *store, const char *dir, apr_pool_t *scratc
 /* The process that took the lock of DIR last; 0 if that is unknown. */
 int64_t zk_owner_process(const char *dir, apr_pool_t *scratch);
 
-/* The history ID for the owner files of STORE: the recorded one if there is data, and otherwise a new one. */
-int64_t zk_owner_choose_history(const zk_store_t *store, apr_pool_t *scratch);
+/* Set the history IDs of STORE, whose directories are separate.  Without data, it begins a new history. */
+void zk_owner_choose_history(zk_store_t *store, apr_pool_t *scratch);
 
-/* Do the owner files prove that the two directories of STORE belong to different histories? */
-bool zk_owner_histories_differ(const zk_store_t *store, apr_pool_t *scratch);
+/* STORE's log directory has no logs.  Do the owner files show that its snapshots were written with another one? */
+bool zk_owner_is_other_log_dir(const zk_store_t *store, apr_pool_t *scratch);
+
+/* ZK_E_CONFIG if the owner files show that the snapshots and logs in these directories have different histories. */
+apr_status_t zk_owner_check_logs(const char *snapshot_dir, const char *log_dir, apr_pool_t *scratch, zk_note_t *note);
 
 #endif

@@ -27,23 +27,6 @@ apr_status_t zk_store_expect_old_logs(const zk_store_t *store, apr_pool_t *scrat
                              : zk_epoch_save(store, ZK_STORE_UNSTARTED, plat_wall_ms(), scratch, note);
 }
 
-/* Is the first record of LOG from before TIME_MS? */
-static bool began_before(const zk_store_t *store, const zk_data_file_t *log, int64_t time_ms,
-                         apr_pool_t *scratch)
-{
-    zk_txnlog_reader_t *reader;
-    zk_txnlog_item_t item;
-    bool is_older;
-
-    if (zk_txnlog_reader_open(&reader, log->path, store->options.record_bytes_max, scratch, NULL) !=
-        APR_SUCCESS)
-        return false;
-    is_older = zk_txnlog_next(reader, &item, NULL) == APR_SUCCESS && item.find == ZK_TXNLOG_RECORD &&
-               item.txn.header.time < time_ms;
-    zk_txnlog_reader_close(reader);
-    return is_older;
-}
-
 /* Move the first COUNT of LOGS into a new folder that is named after ZXID. */
 static apr_status_t move_away(const zk_store_t *store, const zk_data_file_t *logs, size_t count,
                               int64_t zxid, apr_pool_t *scratch, zk_note_t *note)
@@ -93,7 +76,7 @@ static apr_status_t part_logs(const zk_store_t *store, int64_t zxid, int64_t tim
 
     while (old < count && logs[old].zxid <= zxid)
         old++;
-    if (old < count && began_before(store, &logs[old], time_ms, scratch))
+    if (old < count && zk_txnlog_began_before(logs[old].path, store->options.record_bytes_max, time_ms, scratch))
         return zk_note(note, ZK_E_CONFIG,
                        "the data in '%s' was restored, but log '%s' (dataLogDir) is from before that, and "
                        "would bring back what the restore has undone. Move all logs away from there; if "

@@ -591,3 +591,17 @@ size_t zk_txnlog_peek(const zk_txnlog_reader_t *reader, zk_str_t *payloads, size
     }
     return found;
 }
+
+bool zk_txnlog_began_before(const char *path, int64_t record_bytes_max, int64_t time_ms, apr_pool_t *scratch)
+{
+    zk_txnlog_reader_t *reader;
+    zk_txnlog_item_t item;
+    bool is_older;
+
+    if (zk_txnlog_reader_open(&reader, path, record_bytes_max, scratch, NULL) != APR_SUCCESS)
+        return false;
+    is_older = zk_txnlog_next(reader, &item, NULL) == APR_SUCCESS && item.find == ZK_TXNLOG_RECORD &&
+               item.txn.header.time < time_ms;
+    zk_txnlog_reader_close(reader);
+    return is_older;
+}

@@ -127,4 +127,7 @@ apr_status_t zk_txnlog_reader_go_to(zk_txnlog_reader_t *reader, const zk_txnlog_
  * (<= 0: no padding). */
 int64_t zk_txnlog_padded_size(int64_t position, int64_t size, int64_t step);
 
+/* Is the first record of the log at PATH readable, and from before TIME_MS? */
+bool zk_txnlog_began_before(const char *path, int64_t record_bytes_max, int64_t time_ms, apr_pool_t *scratch);
+
 #endif

@@ -12,6 +12,7 @@
 #include "store/datadir.h"
 #include "store/logged.h"
 #include "store/lost_logs.h"
+#include "store/owner.h"
 #include "tree/path.h"
 #include "zktool/archive_files.h"
 #include "zktool/configured.h"
@@ -140,13 +141,15 @@ static apr_status_t open_sources(zk_history_t **history, sources_t *sources, apr
     apr_status_t rv = zk_history_open(history, (const char *const *)(void *)dirs->elts, (size_t)given, pool, note);
 
     for (size_t i = 0; rv == APR_SUCCESS && i < (*history)->dirs_count; i++)
-        for (size_t k = 0; k < (*history)->dirs_count; k++) {
+        for (size_t k = 0; rv == APR_SUCCESS && k < (*history)->dirs_count; k++) {
             const char *moved = i != k ? zk_lost_logs_moved_dir((*history)->dirs[i], (*history)->dirs[k], pool) : NULL;
 
             if (moved != NULL)
                 APR_ARRAY_PUSH(dirs, const char *) = moved;
+            if (i != k)
+                rv = zk_owner_check_logs((*history)->dirs[i], (*history)->dirs[k], pool, note);
         }
-    if (dirs->nelts == given)
+    if (rv != APR_SUCCESS || dirs->nelts == given)
         return rv;
     return zk_history_open(history, (const char *const *)(void *)dirs->elts, (size_t)dirs->nelts, pool, note);
 }
@@ -183,8 +186,10 @@ apr_status_t zk_tool_open_history(zk_history_t **history, const char *const *wor
     if (rv != APR_SUCCESS)
         return rv;
     rv = open_sources(history, &sources, pool, note);
-    if (rv != APR_SUCCESS)
+    if (rv != APR_SUCCESS) {
+        *history = NULL;
         return add_to_note(note, rv, describe_rest(sources.unread, sources.older, pool));
+    }
     (*history)->warn = warn_once;
     (*history)->unread = sources.unread;
     (*history)->older = sources.older;

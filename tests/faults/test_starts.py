@@ -85,6 +85,28 @@ def test_a_member_without_the_mount_of_its_snapshots_keeps_its_logs(ours):
     assert read(one.start()) == written
 
 
+def test_neither_the_server_nor_the_tools_combine_two_histories(ours, build):
+    server = Server(ours, NO_PURGE, split=True).start()
+    write(server, {'/older': b''})
+    server.restart().stop()
+    log_dir, home = server.cfg['dataLogDir'], Path(server.home)
+    os.rename(server.data_dir, home / 'volume')
+    os.rename(log_dir, home / 'log-volume')
+    newer = write(server.start(), {'/newer': b''})
+    server.stop()
+    os.rename(server.data_dir, home / 'covered')
+    os.rename(home / 'volume', server.data_dir)
+
+    assert_refused(server, 'different histories', log_dir)
+    for command in ['backup'], ['recover', '--to'], ['restore-at', '--at', '0x2', '--to']:
+        assert 'different histories' in run(build.tool, *command, home / 'result', server.config_path,
+                                            code=1, merged=True).stdout
+        assert not (home / 'result').exists()
+    os.rename(server.data_dir, home / 'volume')
+    server.cfg['snapshot.trust.empty'] = 'true'
+    assert read(server.start()) == newer
+
+
 def test_directories_that_cannot_be_synced_get_one_warning(ours):
     server = Server(ours, NO_PURGE)
     Disk(server).fail('dirsync', '/')

@@ -6,6 +6,7 @@ from pathlib import Path
 from harness.data_files import zxid_of
 from harness.waiting import wait_for
 from operations.ledger import Data, Finding
+from operations.machine import writes_in
 
 
 def _discard(operator, machine):
@@ -40,6 +41,15 @@ def _choose_history(operator, machine):
         return False
     operator.random.choice([_discard, _recover])(operator, machine)
     return True
+
+
+def _give_up_new_history(operator, machine):
+    """A standalone server must then serve the writes in the remaining files."""
+    machine.directory(machine.new_history).rename(operator.new_path())
+    machine.new_history = None
+    remaining = writes_in(machine.snapshots()[-1:] + machine.logs()) if len(operator.machines) == 1 else set()
+    operator.replace(machine, Data(remaining, machine.data.possible, is_rolled_back=True))
+    operator.ledger.required |= remaining
 
 
 def _give_up_logs(operator, machine, path):
@@ -92,8 +102,8 @@ def follow(operator, machine):
     if not machine.alive():
         output = machine.output()
         operator.stop([machine])
-        if machine.began_anew and 'To give up the writes in these logs, rename their directory' in output:
-            operator.empty([machine], 'log', 'directory')
+        if machine.new_history and 'rename the directory whose writes you give up' in output:
+            _give_up_new_history(operator, machine)
             return 'different histories'
         for problem, pattern, action in AT_STARTUP:
             if found := re.search(pattern, output):

@@ -45,7 +45,7 @@ class Machine(Member):
         self.unrepaired = None    # what remains of `opened` if the process is killed after a cleanup job
         self.saved = None         # a directory with copies by setting, and its Data
         self.deleted = {}         # the content of the files that cleanup jobs have deleted, by name
-        self.began_anew = False   # in the present logs, while only dataDir was not mounted
+        self.new_history = None   # the setting whose directory began one while the other was not mounted
         self.is_alone = False
         self.changes = set()      # of the directories that the process has opened
         self.is_restored = False  # the last change has put data there with other writes than the process has
@@ -81,8 +81,8 @@ class Machine(Member):
         self.is_alone, self.opened, self.unrepaired = is_alone, self.data, None
         self.changes, self.is_restored, self.originals = set(), False, {}
         self.stored, self.stored_at = set(self.data.certain), self.log_size()
-        if not self.logs() and 'dataLogDir' not in self.volumes:
-            self.began_anew = 'dataDir' in self.volumes
+        if not self.logs() + self.snapshots() and not self.unmounted:
+            self.new_history = next((key for key in self.keys() if self.volumes and key not in self.volumes), None)
         self.write_config()
         Path(self.data_dir, 'myid').write_text(f'{self.sid}\n')
         self.at_launch, self.log_offset = self.contents(), self.log_size()

@@ -168,40 +168,38 @@ static void a_standalone_server_needs_the_data_directory_of_its_logs(void)
     CU_ASSERT_EQUAL(run("logs", 0), APR_SUCCESS);
 }
 
-/* Run once with both volumes, and then up to LAST with neither.  Only that of the snapshots returns. */
-static void run_unmounted(int64_t last)
+/* Run twice without the volume of the snapshots, and write no log. */
+static void run_without_data(void)
 {
-    CU_ASSERT_EQUAL(run("logs", 5), APR_SUCCESS);
-    unmount();
     rename_entry("version-2", "volume");
     apr_sleep(apr_time_from_msec(20)); /* for a later tick of the clock */
-    CU_ASSERT_EQUAL(run("logs", last), APR_SUCCESS);
+    for (int i = 0; i < 2; i++)
+        CU_ASSERT_EQUAL(run("logs", 0), APR_SUCCESS);
     rename_entry("version-2", "covered");
     rename_entry("volume", "version-2");
 }
 
-static void logs_of_another_history_are_refused(void)
+static void a_start_without_data_that_logs_nothing_has_no_effect(void)
 {
-    run_unmounted(3);
-    CU_ASSERT_EQUAL(run("logs", 0), ZK_E_CONFIG);
-    CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "another dataDir"));
-    CU_ASSERT_EQUAL(run("mount", 0), APR_SUCCESS);
-    CU_ASSERT_EQUAL(run("logs", 0), ZK_E_CONFIG);
-    rename_entry("logs/version-2/" ZK_STORE_OWNER_NAME, "deleted");
     CU_ASSERT_EQUAL(run("logs", 0), APR_SUCCESS);
+    run_without_data();
     CU_ASSERT_EQUAL(run("logs", 0), APR_SUCCESS);
 }
 
 static void the_lock_file_of_another_history_does_not_hide_a_missing_mount(void)
 {
-    run_unmounted(0);
+    CU_ASSERT_EQUAL(run("logs", 5), APR_SUCCESS);
+    unmount();
+    run_without_data();
     CU_ASSERT_EQUAL(run("logs", 0), ZK_E_CONFIG);
     CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "logs are missing"));
+    rename_entry("mount/version-2/log.1", "logs/version-2/log.1");
+    CU_ASSERT_EQUAL(run("logs", 0), APR_SUCCESS);
 }
 
 static apr_status_t run_with_owner(const char *text)
 {
-    zk_test_write_text(path("logs/version-2/" ZK_STORE_OWNER_NAME), "7\nlogs .\nhistory 1234 1\n");
+    zk_test_write_text(path("logs/version-2/" ZK_STORE_OWNER_NAME), "7\nlogs .\nhistory 1234 1 0\n");
     zk_test_write_text(path("version-2/" ZK_STORE_OWNER_NAME), text);
     return run("logs", 0);
 }
@@ -209,9 +207,9 @@ static apr_status_t run_with_owner(const char *text)
 static void only_complete_history_ids_of_the_same_server_are_compared(void)
 {
     CU_ASSERT_EQUAL(run("logs", 5), APR_SUCCESS);
-    CU_ASSERT_EQUAL(run_with_owner("7\r\nlogs x\r\nhistory 99 1\r\n"), ZK_E_CONFIG);
-    CU_ASSERT_EQUAL(run_with_owner("7\nlogs x\nhistory 99 0\n"), ZK_E_CONFIG);
-    CU_ASSERT_EQUAL(run_with_owner("7\nlogs x\nhistory 99 2\n"), APR_SUCCESS);
+    CU_ASSERT_EQUAL(run_with_owner("7\r\nlogs x\r\nhistory 99 1 0\r\n"), ZK_E_CONFIG);
+    CU_ASSERT_EQUAL(run_with_owner("7\nlogs x\nhistory 99 0 0\n"), ZK_E_CONFIG);
+    CU_ASSERT_EQUAL(run_with_owner("7\nlogs x\nhistory 99 2 0\n"), APR_SUCCESS);
     CU_ASSERT_EQUAL(run_with_owner("7\nlogs x\nhistory 12"), APR_SUCCESS);
     CU_ASSERT_EQUAL(run_with_owner("7\nlogs x\n"), APR_SUCCESS);
     CU_ASSERT_EQUAL(run_with_owner(""), APR_SUCCESS);
@@ -281,7 +279,7 @@ static const zk_test_t tests[] = {
     {"an unreadable owner file does not hide missing logs", an_unreadable_owner_file_does_not_hide_missing_logs},
     {"a standalone server needs the data directory of its logs",
      a_standalone_server_needs_the_data_directory_of_its_logs},
-    {"logs of another history are refused", logs_of_another_history_are_refused},
+    {"a start without data that logs nothing has no effect", a_start_without_data_that_logs_nothing_has_no_effect},
     {"the lock file of another history does not hide a missing mount",
      the_lock_file_of_another_history_does_not_hide_a_missing_mount},
     {"only complete history IDs of the same server are compared",
