@@ -456,18 +456,21 @@ static beat_t take_beat(zk_zab_t *zab, const beat_t *beat)
     uint8_t flags = zab->is_observer_master && find_plain(zab) != NULL ? HAS_PLAIN_OBSERVERS : 0;
     /* Without BEAT, because the bypass can be one heartbeat ahead of a fast link, also after a long stall. */
     int64_t lag_ms = heartbeat->leader_stamp - heartbeat->link_stamp;
+    bool confirms;
 
     if (beat->stamp > heartbeat->leader_stamp || heartbeat->renewals == 0 || ZK_MUTATION(late_heartbeat_hides_stall))
         heartbeat->beat_ms = zab->now_ms;
     if (beat->timeout_ms > heartbeat->timeout_ms)
         heartbeat->timeout_ms = beat->timeout_ms;
+    confirms = confirm(zab, ZK_MUTATION(old_heartbeat_confirms) ? zab->now_ms : heartbeat->greeted_ms + beat->answer);
     if (beat->stamp >= heartbeat->leader_stamp) {
         heartbeat->leader_stamp = beat->stamp;
-        heartbeat->pause_ms = beat->delay_ms;
+        if (confirms || beat->delay_ms > heartbeat->pause_ms) /* after a pause, the leader first needs a round trip */
+            heartbeat->pause_ms = beat->delay_ms;
         heartbeat->is_early = (beat->flags & IS_EARLY) != 0;
         heartbeat->postpones = (beat->flags & POSTPONES) != 0;
     }
-    if (confirm(zab, ZK_MUTATION(old_heartbeat_confirms) ? zab->now_ms : heartbeat->greeted_ms + beat->answer)) {
+    if (confirms) {
         /* Only confirmations count, because TCP also holds back the quorum link of a leader that receives nothing. */
         heartbeat->link_lag_ms = lag_ms > 0 ? lag_ms : 0;
         zk_silence_confirmed(zab);

@@ -77,6 +77,19 @@ static void an_announced_pause_does_not_extend_leases(void)
     CU_ASSERT_EQUAL(zk_heartbeat_suspicion_ms(cluster_servers[1].zab), TIMEOUT_MS);
 }
 
+static void a_heartbeat_that_confirms_nothing_does_not_end_a_pause(void)
+{
+    zk_zab_t *leader = cluster_servers[start(3, 3, 0)].zab;
+
+    zk_heartbeat_allow_pause(leader, 8 * TIMEOUT_MS);
+    cluster_run(TIMEOUT_MS);
+    cluster_servers[3].zab = NULL;
+    cluster_run(4 * TIMEOUT_MS);
+    send_beat(3, 1, cluster_ms, 0, 21);
+    CU_ASSERT_EQUAL(zk_heartbeat_suspicion_ms(cluster_servers[1].zab), 8 * TIMEOUT_MS);
+    cluster_servers[3].zab = leader;
+}
+
 static void an_idle_link_has_five_heartbeats_in_a_timeout(void)
 {
     size_t before;
@@ -200,6 +213,7 @@ static void flags_follow_the_other_fields_of_a_notification(void)
 
 static const zk_test_t tests[] = {
     {"a learner has its lease before it serves", a_learner_has_its_lease_before_it_serves},
+    {"a heartbeat that confirms nothing does not end a pause", a_heartbeat_that_confirms_nothing_does_not_end_a_pause},
     {"an announced pause does not extend leases", an_announced_pause_does_not_extend_leases},
     {"an idle link has five heartbeats in a timeout", an_idle_link_has_five_heartbeats_in_a_timeout},
     {"a server without heartbeats gets none, and no member has a lease",
