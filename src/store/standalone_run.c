@@ -26,12 +26,18 @@ static int64_t find_start(const zk_store_t *store, int64_t last_zxid, apr_pool_t
     return start <= last_zxid && start >> 32 == last_zxid >> 32 ? start : -1;
 }
 
-apr_status_t zk_standalone_run_begin(const zk_store_t *store, int64_t last_zxid, apr_pool_t *scratch, zk_note_t *note)
+/* The epoch files may have been deleted, so the epoch of the data counts too. */
+static bool has_epoch(const zk_store_t *store, int64_t last_zxid, apr_pool_t *scratch)
 {
     int64_t epoch;
 
-    if (last_zxid < 0 || zk_epoch_read(&epoch, store, "currentEpoch", scratch, NULL) != APR_SUCCESS || epoch <= 0 ||
-        find_start(store, last_zxid, scratch) >= 0)
+    return last_zxid >> 32 > 0 ||
+           (zk_epoch_read(&epoch, store, "currentEpoch", scratch, NULL) == APR_SUCCESS && epoch > 0);
+}
+
+apr_status_t zk_standalone_run_begin(const zk_store_t *store, int64_t last_zxid, apr_pool_t *scratch, zk_note_t *note)
+{
+    if (last_zxid < 0 || !has_epoch(store, last_zxid, scratch) || find_start(store, last_zxid, scratch) >= 0)
         return APR_SUCCESS;
     return zk_epoch_save(store, ZK_STORE_STANDALONE, last_zxid, scratch, note);
 }
