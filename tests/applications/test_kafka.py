@@ -175,7 +175,13 @@ def test_deleted_topics_are_restored(build):
     kafka.until(lambda: run(build.cli, '-server', leader.address, 'deleteall', topics, code=None).returncode == 0, 'the deletion')
     assert 'records' not in kafka.children(topics)
 
-    assert 'restart every application' in run(build.tool, 'undelete', '--yes', topics, leader.config_path).stdout
+    def undelete():
+        """The command asks to be repeated if a broker recreates the parent at the same time."""
+        result = run(build.tool, 'undelete', '--yes', topics, leader.config_path, code=None)
+        assert result.returncode == 0 or 'the same command compares again' in result.stderr, result.stderr
+        return result.returncode == 0 and result.stdout
+
+    assert 'restart every application' in kafka.until(undelete, 'the restore')
     for n in BROKERS:
         stop_broker(kafka, n)
     start_brokers(kafka, BROKERS, settings)
