@@ -23,7 +23,7 @@
 #define ZK_STORE_TEMP_PREFIX "tmp-snapshot."
 #define ZK_STORE_RECEIVED_PREFIX "tmp-snapshot.received-" /* from a leader, complete or not */
 #define ZK_STORE_INSTALL_PREFIX "install-" /* before snapshot.<zxid>: the only state */
-#define ZK_STORE_SUPERSEDED ".superseded"  /* put aside: a leader's snapshot is in its place */
+#define ZK_STORE_SUPERSEDED ".superseded"  /* put aside: a leader's history is in its place */
 #define ZK_STORE_DAMAGED ".damaged"        /* put aside: did not load */
 #define ZK_STORE_REPLACED ".replaced"      /* put aside: replaced by zktool restore */
 
@@ -62,6 +62,8 @@ struct zk_store {
     bool separate;             /* the two are different directories */
     int64_t history_id;        /* of separate directories (owner.c) */
     int64_t used_history_id;   /* the last one with which a start found data */
+    bool is_standalone_run;    /* on a member's data (standalone_run.c) */
+    int64_t standalone_zxid;   /* at which that run began */
     bool lacks_logs;           /* this start does without logs that the last server wrote */
     atomic_bool is_damaged;    /* see zk_store_ignore_data */
     const char *aside;         /* NULL, or the suffix of the files put aside that are read
@@ -133,6 +135,10 @@ apr_status_t zk_store_find_lost_logs(zk_store_t *store, apr_pool_t *scratch, zk_
 
 /* Replace the deleted lock file of the snapshot directory or the separate log directory; it is held by POOL. */
 apr_status_t zk_store_lock_again(const zk_store_t *store, bool is_log_dir, apr_pool_t *pool);
+
+/* Rename LOG to *.superseded.  The caller syncs the directory. */
+apr_status_t zk_store_put_log_aside(const zk_store_t *store, const zk_data_file_t *log, apr_pool_t *scratch,
+                                    zk_note_t *note);
 
 /* Rename LOG, whose records a durable snapshot has, so that no start reads it.  A failure is logged. */
 void zk_store_supersede_log(const zk_store_t *store, const zk_data_file_t *log, apr_pool_t *scratch);

@@ -22,6 +22,7 @@
 #include "base/plat_identity.h"
 #include "base/plat_in_use.h"
 #include "base/plat_sync.h"
+#include "store/standalone_run.h"
 
 /* The lock file and the newest data file stay this young, so that a cleanup job that selects by age spares them. */
 enum { AGE_SECONDS_MAX = 60 };
@@ -469,6 +470,7 @@ static zk_files_loss_t check(zk_store_t *store, bool must_store, apr_pool_t *scr
     if (zk_needed_verify(store->needed, note) != APR_SUCCESS)
         return ZK_FILES_DETACHED;
     if (lost != NULL) {
+        zk_standalone_run_renew(store, scratch); /* before the repair, after which writes are acknowledged again */
         atomic_store(&store->needed->is_doubted, true);
         zk_note(note, APR_SUCCESS, "'%s' was deleted or truncated", lost->path);
         return lost->zxid == ZK_NEEDED_OPEN ? ZK_FILES_LOST_OPEN_LOG : ZK_FILES_LOST;

@@ -35,11 +35,25 @@ static bool has_epoch(const zk_store_t *store, int64_t last_zxid, apr_pool_t *sc
            (zk_epoch_read(&epoch, store, "currentEpoch", scratch, NULL) == APR_SUCCESS && epoch > 0);
 }
 
-apr_status_t zk_standalone_run_begin(const zk_store_t *store, int64_t last_zxid, apr_pool_t *scratch, zk_note_t *note)
+apr_status_t zk_standalone_run_begin(zk_store_t *store, int64_t last_zxid, apr_pool_t *scratch, zk_note_t *note)
 {
-    if (last_zxid < 0 || !has_epoch(store, last_zxid, scratch) || find_start(store, last_zxid, scratch) >= 0)
+    int64_t start;
+
+    if (last_zxid < 0 || !has_epoch(store, last_zxid, scratch))
         return APR_SUCCESS;
-    return zk_epoch_save(store, ZK_STORE_STANDALONE, last_zxid, scratch, note);
+    start = find_start(store, last_zxid, scratch);
+    store->is_standalone_run = true;
+    store->standalone_zxid = start >= 0 ? start : last_zxid;
+    return start >= 0 ? APR_SUCCESS : zk_epoch_save(store, ZK_STORE_STANDALONE, last_zxid, scratch, note);
+}
+
+void zk_standalone_run_renew(const zk_store_t *store, apr_pool_t *scratch)
+{
+    bool exists = true;
+
+    if (store->is_standalone_run &&
+        zk_store_marker_find(store, ZK_STORE_STANDALONE, &exists, scratch, NULL) == APR_SUCCESS && !exists)
+        (void)zk_epoch_save(store, ZK_STORE_STANDALONE, store->standalone_zxid, scratch, NULL);
 }
 
 static bool find_write(void *baton, int64_t zxid, zk_str_t payload)

@@ -31,6 +31,9 @@ PLANS = {
         'standalone split; settle; stop 1; empty 1 data parent; hide 1 log; start 1; write; settle',
     'standalone without epoch files':
         'ensemble; settle; empty 3 both files; write; stop 123; alone 3; write; start 12; write; settle',
+    'emptied while standalone': 'ensemble; settle; stop 123; alone 3; empty 3 both files; write; start 12; write; settle',
+    'dataDir emptied while standalone':
+        'ensemble split; settle; stop 123; alone 3; write; empty 3 data files; write; start 12; write; settle',
     'larger disk': 'standalone; settle; relocate 1 both copy; write; rescue; settle',
     'larger disk in a quorum': 'ensemble; settle; stop 2; relocate 1 both copy; write; kill 13; start 12; settle',
     'all directories deleted': 'ensemble; settle; empty 123 both directory; rescue; settle',
