@@ -1,6 +1,6 @@
 /* aside.c -- renames data files that must not be loaded again, instead of deleting them at once.
  *
- * There are three reasons.  A leader's snapshot has replaced our data, which may have been another
+ * There are three reasons.  A leader has replaced or truncated our data, which may have been another
  * history (ZOOKEEPER-2846): `superseded`, removed by the next purge.  Or the data does not load:
  * `damaged`, kept for an operator to examine, and for restore.c.  Or damaged files were restored in
  * place of these: `replaced`.  Upstream and we read every name that begins with `log.` or
@@ -63,11 +63,17 @@ static apr_status_t put_aside(const zk_store_t *store, const char *dir, const zk
     return APR_SUCCESS;
 }
 
+apr_status_t zk_store_put_log_aside(const zk_store_t *store, const zk_data_file_t *log, apr_pool_t *scratch,
+                                    zk_note_t *note)
+{
+    return put_aside(store, store->log_dir, log, ZK_STORE_SUPERSEDED, scratch, note);
+}
+
 void zk_store_supersede_log(const zk_store_t *store, const zk_data_file_t *log, apr_pool_t *scratch)
 {
     zk_note_t note;
 
-    if (put_aside(store, store->log_dir, log, ZK_STORE_SUPERSEDED, scratch, &note) != APR_SUCCESS)
+    if (zk_store_put_log_aside(store, log, scratch, &note) != APR_SUCCESS)
         zk_warn("Remove the truncated log before the next start: %s", note.text);
     (void)zk_disk_sync_dir(store->log_dir, store->faults);
 }

@@ -26,6 +26,7 @@
 #include "base/plat.h"
 #include "checksum/checksum.h"
 #include "store/continuity.h"
+#include "store/log_copy.h"
 #include "store/needed.h"
 #include "store/recover.h"
 #include "store/txnlog_end.h"
@@ -197,30 +198,6 @@ static apr_status_t cut_tail(zk_replay_t *replay, const char *path, const zk_txn
     return zk_store_cut_file(replay->store, path, item->offset, replay->scratch, replay->note);
 }
 
-/* Copy the log PATH into TO, and sync it.  Blocks of zeros are skipped, so the padding needs no space. */
-static apr_status_t copy_log(const zk_replay_t *replay, const char *path, apr_file_t *to)
-{
-    enum { BLOCK_BYTES = 65536 };
-    char *block = apr_palloc(replay->scratch, BLOCK_BYTES);
-    apr_size_t got = BLOCK_BYTES;
-    apr_file_t *from;
-    apr_status_t rv = zk_file_open(&from, path, APR_FOPEN_READ | APR_FOPEN_BINARY, replay->scratch);
-
-    if (rv != APR_SUCCESS)
-        return rv;
-    for (apr_off_t at = 0; (rv = apr_file_read(from, block, &got)) == APR_SUCCESS; at += (apr_off_t)got) {
-        if (block[0] == 0 && memcmp(block, block + 1, got - 1) == 0)
-            continue;
-        rv = apr_file_seek(to, APR_SET, &at);
-        if (rv == APR_SUCCESS)
-            rv = zk_disk_write(to, block, got, replay->store->faults);
-        if (rv != APR_SUCCESS)
-            break;
-    }
-    apr_file_close(from);
-    return APR_STATUS_IS_EOF(rv) ? zk_disk_sync(to, replay->store->faults) : rv;
-}
-
 /* Save LOG under a new name that no server reads or purges, and cut it at the hole at OFFSET. */
 static apr_status_t cut_hole(zk_replay_t *replay, const zk_data_file_t *log, int64_t offset)
 {
@@ -240,7 +217,7 @@ static apr_status_t cut_hole(zk_replay_t *replay, const zk_data_file_t *log, int
         saved = apr_psprintf(scratch, "%s.%d", name, number);
     rv = plat_copy_create(&file, saved, APR_FOPEN_EXCL, log->path, scratch);
     if (rv == APR_SUCCESS) {
-        rv = copy_log(replay, log->path, file);
+        rv = zk_log_copy_whole(store, log->path, file, scratch);
         apr_file_close(file);
         if (rv == APR_SUCCESS)
             rv = zk_disk_sync_dir(store->log_dir, store->faults);

@@ -5,6 +5,9 @@
  * snapshots are fuzzy and may hold effects of later transactions than the one they are named after
  * (ZOOKEEPER-4837).
  *
+ * The records that a leader lacks were acknowledged if a majority has started without its data.  A member cannot tell
+ * them from uncommitted proposals, so it keeps them as *.superseded, as it does when it receives a snapshot.
+ *
  * Order: first read all files and decide; then remove snapshots, newest first, then logs, newest
  * first, then cut. After a crash in between the directory still loads some state from before the
  * truncation, and the leader requests it again.
@@ -19,6 +22,7 @@
 
 #include "base/log.h"
 #include "store/continuity.h"
+#include "store/log_copy.h"
 #include "store/log_marks.h"
 #include "store/logged.h"
 #include "store/needed.h"
@@ -70,11 +74,16 @@ static apr_status_t check_snapshot(const zk_data_file_t *file, int64_t zxid, boo
 
 /* ---- where to cut ---- */
 
-/* Find the offset in FILE after the last record that is not above ZXID; *FOUND is what stands
- * there.  With MARKS, the search begins at the nearest mark instead of checking the whole file. */
+typedef struct cut {
+    int64_t offset;
+    zk_txnlog_find_t found; /* at that offset */
+    int64_t zxid;           /* of a record there */
+} cut_t;
+
+/* Find the place in FILE after the last record that is not above ZXID.  With MARKS, the search begins at the nearest
+ * mark instead of checking the whole file. */
 static apr_status_t find_cut(const zk_store_t *store, const zk_data_file_t *file, const zk_log_marks_t *marks,
-                             int64_t zxid, int64_t *cut, zk_txnlog_find_t *found, apr_pool_t *scratch,
-                             zk_note_t *note)
+                             int64_t zxid, cut_t *cut, apr_pool_t *scratch, zk_note_t *note)
 {
     zk_txnlog_reader_t *reader;
     zk_txnlog_item_t item;
@@ -82,7 +91,7 @@ static apr_status_t find_cut(const zk_store_t *store, const zk_data_file_t *file
     int64_t last = -1;
     apr_status_t rv;
 
-    *found = ZK_TXNLOG_END;
+    *cut = (cut_t){.found = ZK_TXNLOG_END};
     rv = zk_txnlog_reader_open(&reader, file->path, store->options.record_bytes_max, scratch, note);
     if (rv != APR_SUCCESS)
         return rv;
@@ -90,7 +99,6 @@ static apr_status_t find_cut(const zk_store_t *store, const zk_data_file_t *file
         last = zk_log_marks_skip(marks, reader, file->zxid, zxid);
     for (;;) {
         rv = zk_txnlog_next(reader, &item, note);
-        *cut = item.offset;
         if (rv != APR_SUCCESS || item.find != ZK_TXNLOG_RECORD || item.zxid > zxid)
             break;
         last = item.zxid > last ? item.zxid : last;
@@ -108,7 +116,7 @@ static apr_status_t find_cut(const zk_store_t *store, const zk_data_file_t *file
                        "log file '%s' is damaged at offset %" PRId64
                        ", before the place to truncate it; look at it with 'zktool txnlog %s'",
                        file->path, item.offset, zk_store_word(file->path, scratch));
-    *found = item.find;
+    *cut = (cut_t){item.offset, item.find, item.zxid};
     return APR_SUCCESS;
 }
 
@@ -155,31 +163,34 @@ static apr_status_t cut_overlap(zk_store_t *store, const zk_data_file_t *logs, s
     apr_status_t rv = APR_SUCCESS;
 
     for (; rv == APR_SUCCESS && count > 0; count--) {
-        zk_txnlog_find_t found;
-        int64_t cut = 0;
+        cut_t cut;
 
-        rv = find_cut(store, &logs[count - 1], NULL, zxid, &cut, &found, scratch, NULL);
+        rv = find_cut(store, &logs[count - 1], NULL, zxid, &cut, scratch, NULL);
         if (rv != APR_SUCCESS && rv != ZK_E_CORRUPT && !APR_STATUS_IS_ENOENT(rv))
             return zk_note(note, rv, "cannot read log file '%s'", logs[count - 1].path);
-        if (found != ZK_TXNLOG_RECORD)
+        if (cut.found != ZK_TXNLOG_RECORD)
             return APR_SUCCESS;
-        rv = zk_store_cut_file(store, logs[count - 1].path, cut, scratch, note);
+        rv = zk_store_cut_file(store, logs[count - 1].path, cut.offset, scratch, note);
     }
     return rv;
 }
 
-/* Remove the COUNT LOGS from KEPT on, and cut the one before them at CUT unless that is its end (FOUND). */
-static apr_status_t cut_logs(zk_store_t *store, const zk_data_file_t *logs, size_t count, size_t kept, int64_t cut,
-                             zk_txnlog_find_t found, apr_pool_t *scratch, zk_note_t *note)
+/* Remove the COUNT LOGS from KEPT on, and cut the one before them at CUT unless that is its end.  With
+ * SAVES_RECORDS, they remain as *.superseded. */
+static apr_status_t cut_logs(zk_store_t *store, const zk_data_file_t *logs, size_t count, size_t kept, cut_t cut,
+                             bool saves_records, apr_pool_t *scratch, zk_note_t *note)
 {
     apr_status_t rv = APR_SUCCESS;
 
     for (size_t i = count; rv == APR_SUCCESS && i > kept; i--)
-        rv = remove_file(store, logs[i - 1].path, scratch, note);
+        rv = saves_records ? zk_store_put_log_aside(store, &logs[i - 1], scratch, note)
+                           : remove_file(store, logs[i - 1].path, scratch, note);
     if (rv == APR_SUCCESS && kept < count)
         rv = sync_dir(store, store->log_dir, note);
-    if (rv == APR_SUCCESS && found != ZK_TXNLOG_END)
-        rv = zk_store_cut_file(store, logs[kept - 1].path, cut, scratch, note);
+    if (rv == APR_SUCCESS && saves_records && cut.found == ZK_TXNLOG_RECORD)
+        zk_log_copy_end(store, logs[kept - 1].path, cut.offset, cut.zxid, scratch);
+    if (rv == APR_SUCCESS && cut.found != ZK_TXNLOG_END)
+        rv = zk_store_cut_file(store, logs[kept - 1].path, cut.offset, scratch, note);
     return rv;
 }
 
@@ -200,9 +211,8 @@ static apr_status_t truncate_files(zk_store_t *store, int64_t zxid, apr_pool_t *
     size_t logs_count;
     size_t staying;
     size_t i;
-    int64_t cut = 0;
     size_t kept;
-    zk_txnlog_find_t found = ZK_TXNLOG_END;
+    cut_t cut = {.found = ZK_TXNLOG_END};
     apr_status_t rv;
 
     rv = zk_data_files_list(&snapshots, &snapshots_count, store->snapshot_dir, "snapshot", scratch,
@@ -220,7 +230,7 @@ static apr_status_t truncate_files(zk_store_t *store, int64_t zxid, apr_pool_t *
                        "no snapshot in '%s' is old enough to truncate to zxid 0x%" PRIx64,
                        store->snapshot_dir, (uint64_t)zxid);
     if (kept > 0)
-        rv = find_cut(store, &logs[kept - 1], NULL, zxid, &cut, &found, scratch, note);
+        rv = find_cut(store, &logs[kept - 1], NULL, zxid, &cut, scratch, note);
     if (rv == ZK_E_CORRUPT && staying > 0 && snapshots[staying - 1].zxid == zxid) {
         kept--; /* a good snapshot of just this zxid needs no log */
         rv = APR_SUCCESS;
@@ -230,7 +240,7 @@ static apr_status_t truncate_files(zk_store_t *store, int64_t zxid, apr_pool_t *
     if (rv == APR_SUCCESS && staying < snapshots_count)
         rv = sync_dir(store, store->snapshot_dir, note);
     if (rv == APR_SUCCESS)
-        rv = cut_logs(store, logs, logs_count, kept, cut, found, scratch, note);
+        rv = cut_logs(store, logs, logs_count, kept, cut, true, scratch, note);
     if (rv == APR_SUCCESS && kept > 0)
         rv = cut_overlap(store, logs, kept - 1, zxid, scratch, note);
     return rv;
@@ -254,21 +264,20 @@ static apr_status_t withdraw_records(zk_store_t *store, int64_t zxid, apr_pool_t
 {
     const zk_data_file_t *logs;
     size_t count, kept;
-    int64_t cut = 0;
-    zk_txnlog_find_t found = ZK_TXNLOG_END;
+    cut_t cut = {.found = ZK_TXNLOG_END};
     apr_status_t rv = zk_data_files_list(&logs, &count, store->log_dir, "log", scratch, note);
 
     if (rv != APR_SUCCESS)
         return rv;
     kept = count_kept(logs, count, zxid);
     if (kept > 0)
-        rv = find_cut(store, &logs[kept - 1], store->part_marks, zxid, &cut, &found, scratch, note);
+        rv = find_cut(store, &logs[kept - 1], store->part_marks, zxid, &cut, scratch, note);
     if (rv == APR_SUCCESS)
-        rv = cut_logs(store, logs, count, kept, cut, found, scratch, note);
+        rv = cut_logs(store, logs, count, kept, cut, false, scratch, note);
     if (rv != APR_SUCCESS)
         return rv;
     store->last_zxid = zxid;
-    zk_needed_cut(store, zxid, kept > 0 ? logs[kept - 1].path : NULL, cut);
+    zk_needed_cut(store, zxid, kept > 0 ? logs[kept - 1].path : NULL, cut.offset);
     return APR_SUCCESS;
 }
 

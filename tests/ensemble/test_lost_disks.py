@@ -135,6 +135,30 @@ def test_an_observer_warns_when_it_discards_writes_that_the_voters_have_lost(bui
     assert 'This observer discards' in ensemble.start()[4].log()
 
 
+def test_the_writes_on_volumes_that_return_late_can_be_recovered(build, ensemble, tmp_path):
+    create(ensemble[1], '/old')
+    steps.wait_until_logged(ensemble[1], '/old')
+    stop(ensemble, 1)
+    create(ensemble.settle()[2], '/hidden')
+    stop(ensemble, 2, 3)
+    volumes = {sid: files_of(ensemble[sid]).rename(Path(ensemble[sid].home, 'volume')) for sid in (2, 3)}
+    launch(ensemble, 1)[1].wait_for_log('LOOKING')
+    create(launch(ensemble, 2, 3).settle()[1], '/new')
+    stop(ensemble, 2)
+    shutil.rmtree(files_of(ensemble[2]))
+    volumes[2].rename(files_of(ensemble[2]))
+    assert '/hidden' not in same_tree(launch(ensemble, 2).settle())
+    stop(ensemble, 2)
+
+    common = re.findall('Truncating log to get in sync with the leader (0x[0-9a-f]+)', ensemble[2].log())[-1]
+    for file in files_of(ensemble[2]).iterdir():
+        if found := re.fullmatch(r'(log|snapshot)[.-]([0-9a-f]+)(\.superseded)?', file.name):
+            if found[3] or int(found[2], 16) <= int(common, 16):
+                shutil.copy(file, tmp_path / f'{found[1]}.{found[2]}')
+    run(build.tool, 'restore-subtree', '--path', '/hidden', '--at', 'now', '--into', ensemble[1].address, '--yes', tmp_path)
+    assert {'/old', '/hidden', '/new'} <= set(same_tree(launch(ensemble, 2).settle()))
+
+
 def test_the_advice_of_an_observer_keeps_the_data_that_only_it_has(build, ours):
     ensemble = steps.patient([ours] * 4, observers=[4]).start()
     stop(ensemble, 4, 1, 2, 3)

@@ -32,10 +32,28 @@ static void later_records_are_removed_also_whole_files(void)
         CU_ASSERT_EQUAL(result.loaded.last_zxid, zxid);
         CU_ASSERT_EQUAL(result.txns, zxid);
         CU_ASSERT_FALSE(result.loaded.torn_tail);
-        CU_ASSERT_STRING_EQUAL(fixture_log_names("log"), zxid >= 6   ? "log.1 log.6"
-                                                         : zxid >= 1 ? "log.1"
-                                                                     : "");
+        CU_ASSERT_STRING_EQUAL(fixture_log_names("log."), zxid >= 6 ? "log.1 log.6" : zxid >= 1 ? "log.1" : "");
     }
+}
+
+static void removed_records_load_again_under_their_log_names(void)
+{
+    two_logs();
+    CU_ASSERT_EQUAL(cut(3), APR_SUCCESS);
+    CU_ASSERT_STRING_EQUAL(fixture_log_names("log-"), "log-4.superseded log-6.superseded");
+    apr_file_rename(fixture_path("log-4.superseded"), fixture_path("log.4"), zk_test_pool());
+    apr_file_rename(fixture_path("log-6.superseded"), fixture_path("log.6"), zk_test_pool());
+    CU_ASSERT_EQUAL(fixture_load(fixture_store(), &result), APR_SUCCESS);
+    CU_ASSERT_EQUAL(result.txns, 9);
+}
+
+static void a_failed_copy_does_not_prevent_the_truncation(void)
+{
+    two_logs();
+    apr_dir_make(fixture_path("log-8.superseded"), APR_FPROT_OS_DEFAULT, zk_test_pool());
+    CU_ASSERT_EQUAL(cut(7), APR_SUCCESS);
+    CU_ASSERT_EQUAL(fixture_load(fixture_store(), &result), APR_SUCCESS);
+    CU_ASSERT_EQUAL(result.loaded.last_zxid, 7);
 }
 
 static void a_zxid_between_two_epochs_cuts_after_the_last_record_of_the_first(void)
@@ -115,7 +133,7 @@ static void damage_does_not_matter_if_there_is_a_snapshot_of_exactly_this_zxid(v
     zk_test_write(fixture_path("log.6"), bytes, size);
     fixture_write_snapshot(fixture_store(), 7, 1, 7); /* as received from a leader */
     CU_ASSERT_EQUAL(cut(7), APR_SUCCESS);
-    CU_ASSERT_STRING_EQUAL(fixture_log_names("log"), "log.1");
+    CU_ASSERT_STRING_EQUAL(fixture_log_names("log."), "log.1");
     fixture_write_log(fixture_store(), 8, 9);
     CU_ASSERT_EQUAL(fixture_load(fixture_store(), &result), APR_SUCCESS);
     CU_ASSERT_EQUAL(result.loaded.snapshot_zxid, 7);
@@ -167,6 +185,8 @@ static void a_withdrawal_reads_only_the_end_of_a_long_log(void)
 static const zk_test_t tests[] = {
     {"a withdrawal reads only the end of a long log", a_withdrawal_reads_only_the_end_of_a_long_log},
     {"later records are removed, also whole files", later_records_are_removed_also_whole_files},
+    {"removed records load again under their log names", removed_records_load_again_under_their_log_names},
+    {"a failed copy does not prevent the truncation", a_failed_copy_does_not_prevent_the_truncation},
     {"a zxid between two epochs cuts after the last record of the first",
      a_zxid_between_two_epochs_cuts_after_the_last_record_of_the_first},
     {"the next record is written after the cut", the_next_record_is_written_after_the_cut},

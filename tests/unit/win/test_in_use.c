@@ -160,7 +160,7 @@ static void a_truncation_waits_for_what_it_reads_removes_and_cuts(void)
     CU_ASSERT(was_waited_for);
     hold("log.31", SHARES_ALL);
     CU_ASSERT_EQUAL(zk_store_truncate(store, 0x28, zk_test_pool(), NULL), APR_SUCCESS);
-    CU_ASSERT_STRING_EQUAL(fixture_log_names("log"), "log.1 log.11 log.21"); /* Windows 10 need not wait for that */
+    CU_ASSERT_STRING_EQUAL(fixture_log_names("log."), "log.1 log.11 log.21"); /* Windows 10 need not wait for that */
     assert_loads(0x20, 0x28);
 }
 

@@ -1,0 +1,70 @@
+/* log_copy.c -- copies the content of a log before the log is truncated. */
+#include "store/log_copy.h"
+
+#include <string.h>
+
+#include <apr_strings.h>
+
+#include "base/bytes.h"
+#include "base/file_in_use.h"
+#include "base/log.h"
+#include "base/plat.h"
+#include "store/txnlog_read.h"
+
+/* Copy PATH from OFFSET into TO at AT.  Blocks of zeros are skipped, so the padding needs no space. */
+static apr_status_t copy_bytes(const zk_store_t *store, const char *path, apr_off_t offset, apr_file_t *to,
+                               apr_off_t at, apr_pool_t *scratch)
+{
+    enum { BLOCK_BYTES = 65536 };
+    char *block = apr_palloc(scratch, BLOCK_BYTES);
+    apr_size_t got = BLOCK_BYTES;
+    apr_file_t *from;
+    apr_status_t rv = zk_file_open(&from, path, APR_FOPEN_READ | APR_FOPEN_BINARY, scratch);
+
+    if (rv != APR_SUCCESS)
+        return rv;
+    rv = apr_file_seek(from, APR_SET, &offset);
+    for (; rv == APR_SUCCESS && (rv = apr_file_read(from, block, &got)) == APR_SUCCESS; at += (apr_off_t)got) {
+        if (block[0] == 0 && memcmp(block, block + 1, got - 1) == 0)
+            continue;
+        rv = apr_file_seek(to, APR_SET, &at);
+        if (rv == APR_SUCCESS)
+            rv = zk_disk_write(to, block, got, store->faults);
+    }
+    apr_file_close(from);
+    return APR_STATUS_IS_EOF(rv) ? APR_SUCCESS : rv;
+}
+
+apr_status_t zk_log_copy_whole(const zk_store_t *store, const char *path, apr_file_t *to, apr_pool_t *scratch)
+{
+    apr_status_t rv = copy_bytes(store, path, 0, to, 0, scratch);
+
+    return rv == APR_SUCCESS ? zk_disk_sync(to, store->faults) : rv;
+}
+
+void zk_log_copy_end(const zk_store_t *store, const char *path, int64_t offset, int64_t zxid, apr_pool_t *scratch)
+{
+    uint8_t header[ZK_TXNLOG_HEADER_BYTES] = {0};
+    const char *saved = apr_psprintf(scratch, "%s/log-%" APR_UINT64_T_HEX_FMT ZK_STORE_SUPERSEDED, store->log_dir,
+                                     (apr_uint64_t)zxid);
+    zk_note_t note;
+    apr_file_t *file;
+    apr_status_t rv = plat_copy_create(&file, saved, 0, path, scratch);
+
+    if (rv == APR_SUCCESS) {
+        zk_put_u32(header, ZK_TXNLOG_MAGIC);
+        zk_put_u32(header + 4, ZK_TXNLOG_VERSION);
+        rv = zk_disk_write(file, header, sizeof(header), store->faults);
+        if (rv == APR_SUCCESS)
+            rv = copy_bytes(store, path, offset, file, sizeof(header), scratch);
+        apr_file_close(file);
+        if (rv != APR_SUCCESS)
+            (void)apr_file_remove(saved, scratch);
+    }
+    if (rv == APR_SUCCESS) {
+        zk_info("The truncated transactions of '%s' remain in '%s' until the next purge", path, saved);
+    } else {
+        zk_note(&note, rv, "cannot write '%s'", saved);
+        zk_warn("The truncated transactions of '%s' are not kept: %s", path, note.text);
+    }
+}
