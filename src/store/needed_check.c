@@ -469,8 +469,8 @@ static zk_files_loss_t check(zk_store_t *store, bool must_store, apr_pool_t *scr
         reclaim(store, &view, scratch);
     if (zk_needed_verify(store->needed, note) != APR_SUCCESS)
         return ZK_FILES_DETACHED;
+    zk_standalone_run_renew(store, scratch); /* before a repair, after which writes are acknowledged again */
     if (lost != NULL) {
-        zk_standalone_run_renew(store, scratch); /* before the repair, after which writes are acknowledged again */
         atomic_store(&store->needed->is_doubted, true);
         zk_note(note, APR_SUCCESS, "'%s' was deleted or truncated", lost->path);
         return lost->zxid == ZK_NEEDED_OPEN ? ZK_FILES_LOST_OPEN_LOG : ZK_FILES_LOST;

@@ -89,6 +89,18 @@ def test_a_member_keeps_the_writes_of_a_standalone_run(ensemble, is_marker_empty
     assert stat_of(Server(ensemble[1].kind, {'dataDir': ensemble[1].data_dir}).start(), '/kept')
 
 
+def test_a_standalone_run_replaces_its_deleted_marker(ensemble):
+    def delete_marker(client):
+        content = marker.read_text()
+        client.create('/kept')
+        marker.unlink()
+        assert wait_for(marker.read_text, 'a new marker', ignore=FileNotFoundError) == content
+
+    marker = files_of(ensemble[1]) / 'paddock.standalone'
+    ensemble.start().kill_all()
+    run_alone(ensemble[1], delete_marker)
+
+
 def test_standalone_writes_survive_an_epoch_in_which_no_follower_got_them(ensemble, folder):
     create(ensemble.start()[1], '/before')
     same_tree(ensemble)
