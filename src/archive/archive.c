@@ -65,6 +65,7 @@ struct zk_archive {
     _Atomic(int64_t) closed_zxid, closed_done_zxid; /* see zk_archive_close_log */
     _Atomic(int64_t) committed_ms;                  /* when committed_zxid was last confirmed */
     _Atomic(int64_t) covered_zxid, covered_ms;      /* the newest sample that is archived completely */
+    _Atomic(int64_t) truncated_zxid;                /* see zk_archive_report_truncation; INT64_MAX: none */
     atomic_bool wants_new_log;
     /* the archiving thread */
     zk_archive_checkpoint_t checkpoint;
@@ -114,7 +115,7 @@ static apr_status_t find_place(zk_archive_t *archive, apr_pool_t *scratch, zk_no
     place.archived.folder = apr_pstrdup(archive->pool, place.archived.folder);
     plat_copy_restrict(place.folder, options->snapshot_dir, scratch);
     remove_temporaries(place.folder, scratch);
-    archive->options.last_zxid = INT64_MAX - 1; /* from here on the data does not go back */
+    archive->options.last_zxid = INT64_MAX - 1; /* from here on only a truncation takes the data back */
     archive->place = place;
     archive->checkpoint = zk_archive_checkpoint_read(place.folder, scratch);
     atomic_store(&archive->covered_zxid, archive->checkpoint.zxid);
@@ -138,6 +139,20 @@ static apr_status_t claim_place(zk_archive_t *archive, apr_pool_t *scratch, zk_n
     if (rv == APR_SUCCESS && !has_it)
         archive->place.folder = NULL;
     return rv;
+}
+
+/* Forget the place if it has transactions that were truncated.  The beginning of an epoch is not a transaction. */
+static void leave_truncated_place(zk_archive_t *archive)
+{
+    int64_t zxid = atomic_exchange(&archive->truncated_zxid, INT64_MAX);
+
+    if (archive->checkpoint.zxid <= zxid || (uint32_t)archive->checkpoint.zxid == 0)
+        return;
+    zk_warn("The leader lacks the archived transactions after zxid 0x%" PRIx64 ". They remain in '%s', and this server "
+            "continues in a new directory; see \"Disaster recovery\" in the manual",
+            (uint64_t)zxid, archive->place.folder);
+    archive->options.last_zxid = zxid;
+    archive->place.folder = NULL;
 }
 
 static void tell_copied(const zk_data_file_t *file, const zk_archive_copy_t *copy, int64_t took_ms)
@@ -311,6 +326,8 @@ static apr_status_t one_pass(zk_archive_t *archive, bool *is_idle, apr_pool_t *s
         return rv;
     zk_archive_next(&archive->plan, &files, committed_zxid, plat_wall_ms(), interval_ms(archive), &step);
     atomic_store(&archive->waiting_logs, step.waiting_count);
+    if (archive->place.folder != NULL)
+        leave_truncated_place(archive);
     if (archive->place.folder == NULL)
         return find_place(archive, scratch, note);
     if (step.kind == ZK_ARCHIVE_LOG || step.kind == ZK_ARCHIVE_SNAPSHOT)
@@ -456,6 +473,7 @@ apr_status_t zk_archive_start(zk_archive_t **out, const zk_archive_options_t *op
     archive->plan = zk_archive_plan(known_zxid(options, pool));
     atomic_init(&archive->done_zxid, zk_archive_plan_zxid(&archive->plan));
     atomic_init(&archive->committed_zxid, -1);
+    atomic_init(&archive->truncated_zxid, INT64_MAX);
     archive->previous.zxid = -1;
     archive->kept_up_ms = archive->complete_ms = archive->checkpoint_ms = plat_monotonic_ms();
     atomic_init(&archive->progress_ms, archive->kept_up_ms);
@@ -519,6 +537,12 @@ bool zk_archive_close_log(zk_archive_t *archive, int64_t zxid)
     }
     return atomic_load(&archive->closed_done_zxid) >= zxid ||
            atomic_load(&archive->failing_since_ms) != 0;
+}
+
+void zk_archive_report_truncation(zk_archive_t *archive, int64_t zxid)
+{
+    if (zxid < atomic_load(&archive->truncated_zxid))
+        atomic_store(&archive->truncated_zxid, zxid);
 }
 
 bool zk_archive_wants_new_log(zk_archive_t *archive)

@@ -41,6 +41,10 @@ int64_t zk_archive_look(zk_archive_t *archive, int64_t committed_zxid);
  * that is done, or cannot be because the archive fails.  May be called again. */
 bool zk_archive_close_log(zk_archive_t *archive, int64_t zxid);
 
+/* The transactions after ZXID were removed from the logs.  If the archive has any of them, it continues in a new
+ * directory, so that the shorter log does not replace their copy. */
+void zk_archive_report_truncation(zk_archive_t *archive, int64_t zxid);
+
 /* True, once, if the active log has become too large to copy repeatedly: the server should start a new one. */
 bool zk_archive_wants_new_log(zk_archive_t *archive);
 

@@ -62,7 +62,7 @@ void zk_log_copy_end(const zk_store_t *store, const char *path, int64_t offset, 
             (void)apr_file_remove(saved, scratch);
     }
     if (rv == APR_SUCCESS) {
-        zk_info("The truncated transactions of '%s' remain in '%s' until the next purge", path, saved);
+        zk_info("The truncated transactions of '%s' remain in '%s' until the next restart or purge", path, saved);
     } else {
         zk_note(&note, rv, "cannot write '%s'", saved);
         zk_warn("The truncated transactions of '%s' are not kept: %s", path, note.text);

@@ -9,7 +9,7 @@
  * Extra snapshots (extra.c) do not count, unless the disk gets full: they are kept while they are
  * among the newest, and the logs are kept as if they were not there.
  *
- * Files superseded by a leader's snapshot are removed as soon as there is a good snapshot.
+ * Files superseded by a leader's history are removed as soon as there is a good snapshot.
  *
  * A server purges after each of its snapshots.  So that it does not read all of them each time, it
  * remembers which ones it has verified.
@@ -44,7 +44,7 @@ typedef struct purge {
     void *baton;
     bool for_show;          /* remove nothing */
     bool is_quick;          /* accept a snapshot that looks complete as good */
-    bool spares_aside;      /* keep files superseded by a leader's snapshot */
+    bool spares_aside;      /* keep files superseded by a leader's history */
     bool counts_extra;      /* count extra snapshots like regular ones */
     bool spares_logs;       /* remove only snapshots */
     int64_t kept_zxid;      /* files up to this one are kept; -1: none */
@@ -153,7 +153,7 @@ static int64_t zxid_of_superseded(const char *name)
     return dash == NULL ? -1 : (int64_t)apr_strtoi64(dash + 1, NULL, 16);
 }
 
-/* Remove files superseded by a leader's snapshot. */
+/* Remove files superseded by a leader's history. */
 static apr_status_t remove_superseded(const purge_t *purge, const char *dir)
 {
     static const char suffix[] = ZK_STORE_SUPERSEDED;

@@ -135,21 +135,43 @@ def test_an_observer_warns_when_it_discards_writes_that_the_voters_have_lost(bui
     assert 'This observer discards' in ensemble.start()[4].log()
 
 
-def test_the_writes_on_volumes_that_return_late_can_be_recovered(build, ensemble, tmp_path):
+def return_a_volume_late(ensemble, before_hiding=lambda: None):
+    """Makes server 2 discard /hidden, which the ensemble has lost while two volumes were not mounted."""
     create(ensemble[1], '/old')
     steps.wait_until_logged(ensemble[1], '/old')
     stop(ensemble, 1)
     create(ensemble.settle()[2], '/hidden')
+    before_hiding()
     stop(ensemble, 2, 3)
     volumes = {sid: files_of(ensemble[sid]).rename(Path(ensemble[sid].home, 'volume')) for sid in (2, 3)}
-    launch(ensemble, 1)[1].wait_for_log('LOOKING')
+    offset = ensemble[1].log_size()
+    ensemble[1].launch().wait_for_log('LOOKING', offset)
     create(launch(ensemble, 2, 3).settle()[1], '/new')
     stop(ensemble, 2)
     shutil.rmtree(files_of(ensemble[2]))
     volumes[2].rename(files_of(ensemble[2]))
     assert '/hidden' not in same_tree(launch(ensemble, 2).settle())
-    stop(ensemble, 2)
 
+
+def test_the_archive_keeps_the_writes_on_volumes_that_return_late(build, ours, tmp_path):
+    def wait_until_archived(path):
+        zxid = stat_of(ensemble[2], path).czxid
+        wait_for(lambda: any(int(file.read_text().split()[0], 16) >= zxid for file in tmp_path.glob('server.2*/.checkpoint')),
+                 path + ' in the archive')
+
+    ensemble = steps.patient([ours] * 3, cfg={'archive.dir': tmp_path, 'archive.maxAge': '2s'}).start()
+    return_a_volume_late(ensemble, lambda: wait_until_archived('/hidden'))
+    create(ensemble[2], '/later')
+    wait_until_archived('/later')
+    run(build.tool, 'restore-subtree', '--path', '/hidden', '--at', 'now', '--into', ensemble[1].address, '--yes',
+        tmp_path / 'server.2')
+    assert '/hidden' in same_tree(ensemble)
+    assert 'The leader lacks the archived transactions' in ensemble[2].log()
+
+
+def test_the_writes_on_volumes_that_return_late_can_be_recovered(build, ensemble, tmp_path):
+    return_a_volume_late(ensemble)
+    stop(ensemble, 2)
     common = re.findall('Truncating log to get in sync with the leader (0x[0-9a-f]+)', ensemble[2].log())[-1]
     for file in files_of(ensemble[2]).iterdir():
         if found := re.fullmatch(r'(log|snapshot)[.-]([0-9a-f]+)(\.superseded)?', file.name):

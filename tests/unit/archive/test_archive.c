@@ -139,6 +139,28 @@ static void the_committed_part_of_the_active_log_is_copied(void)
     stop();
 }
 
+static void truncate_and_write(int64_t zxid, int64_t next)
+{
+    CU_ASSERT_EQUAL(zk_store_truncate(fixture_store(), zxid, zk_test_pool(), NULL), APR_SUCCESS);
+    zk_archive_report_truncation(archive, zxid);
+    fixture_write_log(fixture_store(), next, next + 2);
+}
+
+static void only_the_truncation_of_archived_records_begins_a_directory(void)
+{
+    const char *folder = zk_test_path("archive/server.1");
+
+    write_some();
+    start_with_max_age(make_dir(), 0xf, 0);
+    wait_for_checkpoint(folder, 0xc);
+    truncate_and_write(0xc, 0x100000001);
+    wait_for_checkpoint(folder, 0x100000003);
+    truncate_and_write(0x100000001, 0x200000001);
+    wait_for_checkpoint(zk_test_path("archive/server.1-2"), 0x200000003);
+    stop();
+    CU_ASSERT_EQUAL(zk_archive_checkpoint_read(folder, zk_test_pool()).zxid, 0x100000003);
+}
+
 static void a_missing_archive_is_reported(void)
 {
     zk_archive_figures_t figures = {0};
@@ -207,6 +229,8 @@ static const zk_test_t tests[] = {{"finished files are copied, and a restart goe
                                    nothing_is_copied_before_it_is_known_to_be_committed},
                                   {"the committed part of the active log is copied",
                                    the_committed_part_of_the_active_log_is_copied},
+                                  {"only the truncation of archived records begins a directory",
+                                   only_the_truncation_of_archived_records_begins_a_directory},
                                   {"a missing archive is reported", a_missing_archive_is_reported},
                                   {"a purge spares what is not archived", a_purge_spares_what_is_not_archived},
     {"a full disk loses only the unarchived files whose removal helps",

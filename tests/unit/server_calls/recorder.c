@@ -557,6 +557,12 @@ void zk_disk_thread_truncate(zk_disk_thread_t *thread, int64_t zxid)
     (void)thread;
 }
 
+void zk_archive_report_truncation(zk_archive_t *archive, int64_t zxid)
+{
+    zk_buffer_printf(&lines, "archive_truncation %" PRId64 "\n", zxid);
+    (void)archive;
+}
+
 void zk_disk_thread_withdraw(zk_disk_thread_t *thread, int64_t zxid)
 {
     zk_buffer_printf(&lines, "disk_withdraw %" PRId64 "\n", zxid);
