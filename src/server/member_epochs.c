@@ -48,7 +48,9 @@ apr_status_t zk_server_load_epochs(zk_server_t *server, int64_t last_zxid, zk_st
         rv = zk_store_has_state(server->store, scratch, note);
     if (rv == APR_SUCCESS)
         rv = zk_store_may_vote(server->store, &stored->may_vote, scratch, note);
-    if (rv == APR_SUCCESS && stored->may_vote && zk_standalone_run_has_writes(server->store, last_zxid, scratch)) {
+    /* Data that does not load keeps its record, because it may be repaired. */
+    if (rv == APR_SUCCESS && (stored->may_vote || last_zxid > 0) &&
+        zk_standalone_run_has_writes(server->store, last_zxid, scratch)) {
         zk_warn("This member has acknowledged writes as a standalone server: it follows only a leader that has them");
         stored->has_standalone_writes = true;
     }
@@ -58,7 +60,11 @@ apr_status_t zk_server_load_epochs(zk_server_t *server, int64_t last_zxid, zk_st
     stored->accepted_epoch = epochs.accepted;
     stored->current_epoch = epochs.current;
     stored->may_vote = stored->may_vote && last_zxid >= 0;
-    if (!stored->may_vote) {
+    if (!stored->may_vote && stored->has_standalone_writes) { /* without a vote, it would accept any snapshot */
+        zk_warn("This server may have lost a part of the ensemble's data: it leads only members without data");
+        stored->may_vote = true;
+        stored->standing = ZK_ZAB_REFUSED;
+    } else if (!stored->may_vote) {
         zk_warn("This server has no state that counts: it follows, and votes once it has one");
         stored->damaged_zxid = find_held(server, last_zxid);
     } else if (epochs.is_restored) {

@@ -26,20 +26,21 @@ static int64_t find_start(const zk_store_t *store, int64_t last_zxid, apr_pool_t
     return start <= last_zxid && start >> 32 == last_zxid >> 32 ? start : -1;
 }
 
-/* The epoch files may have been deleted, so the epoch of the data counts too. */
-static bool has_epoch(const zk_store_t *store, int64_t last_zxid, apr_pool_t *scratch)
+/* Any one sign is enough, because the other files may have been deleted. */
+static bool was_member(zk_store_t *store, int64_t last_zxid, apr_pool_t *scratch)
 {
+    bool may_vote = true;
     int64_t epoch;
 
-    return last_zxid >> 32 > 0 ||
-           (zk_epoch_read(&epoch, store, "currentEpoch", scratch, NULL) == APR_SUCCESS && epoch > 0);
+    return last_zxid >> 32 > 0 || zk_epoch_read(&epoch, store, "currentEpoch", scratch, NULL) != APR_ENOENT ||
+           (zk_store_may_vote(store, &may_vote, scratch, NULL) == APR_SUCCESS && !may_vote);
 }
 
 apr_status_t zk_standalone_run_begin(zk_store_t *store, int64_t last_zxid, apr_pool_t *scratch, zk_note_t *note)
 {
     int64_t start;
 
-    if (last_zxid < 0 || !has_epoch(store, last_zxid, scratch))
+    if (last_zxid < 0 || !was_member(store, last_zxid, scratch))
         return APR_SUCCESS;
     start = find_start(store, last_zxid, scratch);
     store->is_standalone_run = true;

@@ -1,5 +1,6 @@
 """Tests ensembles whose members have run as standalone servers before."""
 
+import re
 import shutil
 
 import pytest
@@ -87,6 +88,68 @@ def test_a_member_keeps_the_writes_of_a_standalone_run(ensemble, is_marker_empty
     assert ("paddock.standalone' is empty or invalid" in ensemble[1].log()) == is_marker_empty
     ensemble[1].stop()
     assert stat_of(Server(ensemble[1].kind, {'dataDir': ensemble[1].data_dir}).start(), '/kept')
+
+
+def reset_epochs(files):
+    """Leave FILES as after a crash between a leader's snapshot and the epochs."""
+    for name in ('acceptedEpoch', 'currentEpoch'):
+        (files / name).write_text('0')
+
+
+def remove_vote(files):
+    """Leave FILES as after a repair that lost transactions."""
+    (files / 'paddock.novote').touch()
+
+
+def keep_only(name):
+    """Return a function that leaves only an empty file NAME."""
+    def replace(files):
+        shutil.rmtree(files)
+        files.mkdir()
+        (files / name).touch()
+    return replace
+
+
+@pytest.fixture(params=[reset_epochs, remove_vote, keep_only('paddock.novote'), keep_only('currentEpoch')],
+                ids=['epochs', 'marker', 'only the marker', 'only a damaged epoch'])
+def voteless(request, ensemble):
+    """Server 1 of a stopped ensemble, after it has lost its vote."""
+    create(ensemble.start()[1], '/before')
+    same_tree(ensemble)
+    ensemble.kill_all()
+    request.param(files_of(ensemble[1]))
+    return ensemble[1]
+
+
+def test_a_member_without_a_vote_keeps_its_standalone_writes(ensemble, voteless):
+    """The others must not overwrite them, and copy them once they are emptied."""
+    run_alone(voteless, lambda client: client.create('/kept'))
+    launch(ensemble, 2, 3).settle()
+    voteless.launch()
+    wait_for(lambda: voteless.role() or 'To keep this data' in voteless.log(), 'server 1 to join or refuse')
+    assert voteless.role() is None
+    ensemble.kill_all()
+    for sid in (2, 3):
+        shutil.rmtree(files_of(ensemble[sid]))
+    offset = ensemble[2].log_size()
+    launch(ensemble, 1, 2)
+    ensemble[2].wait_for_log('This server has no data, and other members have', offset)
+    assert '/kept' in same_tree(launch(ensemble, 3).settle())
+
+
+def test_standalone_writes_do_not_restore_a_vote(ensemble, voteless):
+    """Server 3 may be the only one that has an acknowledged write."""
+    run_alone(voteless, lambda client: client.create('/kept'))
+    launch(ensemble, 1, 2)
+    wait_for(lambda: voteless.role() or re.search('members have: it has no vote|To keep this data', voteless.log()),
+             'the decision')
+    assert (voteless.role(), ensemble[2].role()) == (None, None)
+
+
+def test_a_member_without_a_vote_returns_after_standalone_reads(ensemble, voteless):
+    """Sessions alone are no reason to refuse the leader."""
+    run_alone(voteless, sessions=2)
+    assert '/before' in same_tree(ensemble.start())
 
 
 def test_a_standalone_run_replaces_its_deleted_marker(ensemble):
