@@ -63,6 +63,7 @@ struct zk_store {
     int64_t history_id;        /* of separate directories (owner.c) */
     int64_t used_history_id;   /* the last one with which a start found data */
     bool is_standalone_run;    /* on a member's data (standalone_run.c) */
+    bool has_standalone_past;  /* a member has started with the writes of such a run */
     int64_t standalone_zxid;   /* at which that run began */
     bool lacks_logs;           /* this start does without logs that the last server wrote */
     atomic_bool is_damaged;    /* see zk_store_ignore_data */

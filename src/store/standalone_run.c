@@ -7,6 +7,7 @@
 #include "store/standalone_run.h"
 
 #include "store/datadir.h"
+#include "store/needed.h"
 #include "wire/txn.h"
 
 /* The zxid at which the run began; -1 if there is none. */
@@ -72,9 +73,25 @@ bool zk_standalone_run_has_writes(zk_store_t *store, int64_t last_zxid, apr_pool
     bool found = false;
 
     if (start >= 0 && start < last_zxid &&
-        (zk_store_read_log(store, start, find_write, &found, scratch, NULL) != APR_SUCCESS || found))
+        (zk_store_read_log(store, start, find_write, &found, scratch, NULL) != APR_SUCCESS || found)) {
+        store->has_standalone_past = true;
+        store->standalone_zxid = start;
         return true;
+    }
     /* Otherwise the next transactions of a leader would count as standalone writes. */
     (void)zk_store_marker_remove(store, ZK_STORE_STANDALONE, scratch, NULL);
     return false;
+}
+
+void zk_standalone_run_expire(zk_store_t *store, int64_t zxid)
+{
+    apr_pool_t *scratch;
+
+    if (!store->has_standalone_past || zxid >> 32 <= store->standalone_zxid >> 32)
+        return;
+    store->has_standalone_past = false;
+    apr_pool_create_ex(&scratch, NULL, zk_pool_abort, NULL);
+    if (zk_needed_verify(store->needed, NULL) == APR_SUCCESS) /* otherwise the path may lead to other data */
+        (void)zk_store_marker_remove(store, ZK_STORE_STANDALONE, scratch, NULL);
+    apr_pool_destroy(scratch);
 }

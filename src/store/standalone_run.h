@@ -14,4 +14,8 @@ void zk_standalone_run_renew(const zk_store_t *store, apr_pool_t *scratch);
  * logs were purged; otherwise removes the record. */
 bool zk_standalone_run_has_writes(zk_store_t *store, int64_t last_zxid, apr_pool_t *scratch);
 
+/* A member logs ZXID.  If that is of a later epoch, a quorum has the writes, so the record is removed.  It would count
+ * again if the newer logs were lost. */
+void zk_standalone_run_expire(zk_store_t *store, int64_t zxid);
+
 #endif

@@ -290,8 +290,8 @@ static zk_sync_verdict_t judge(zk_zab_t *zab, const zk_quorum_packet_t *packet)
 {
     if (zab->standing == ZK_ZAB_RESTORED && (!zab->may_vote || zab->options.is_observer))
         return zk_common_point_judge_restored(zab, packet->data);
-    if (!zab->may_vote || zab->standing == ZK_ZAB_RESTORED || zk_zab_last_logged(zab) <= 0 ||
-        ZK_MUTATION(histories_not_compared))
+    if ((!zab->may_vote && zab->standing != ZK_ZAB_REFUSED) || zab->standing == ZK_ZAB_RESTORED ||
+        zk_zab_last_logged(zab) <= 0 || ZK_MUTATION(histories_not_compared))
         return ZK_SYNC_ACCEPT;
     return zk_sole_voter_is_refused(zab, packet) ? ZK_SYNC_REFUSE : zk_common_point_judge(zab, packet);
 }

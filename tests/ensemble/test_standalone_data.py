@@ -1,6 +1,5 @@
 """Tests ensembles whose members have run as standalone servers before."""
 
-import re
 import shutil
 
 import pytest
@@ -121,29 +120,63 @@ def voteless(request, ensemble):
     return ensemble[1]
 
 
+def refuses_at_start(member):
+    """Start MEMBER, and return whether it refuses the leader."""
+    offset = member.log_size()
+    member.launch()
+    wait_for(lambda: member.role() or 'To keep this data' in member.log_since(offset), 'it to join or refuse')
+    return member.role() is None
+
+
 def test_a_member_without_a_vote_keeps_its_standalone_writes(ensemble, voteless):
-    """The others must not overwrite them, and copy them once they are emptied."""
+    """The leader's snapshot must not replace them."""
     run_alone(voteless, lambda client: client.create('/kept'))
     launch(ensemble, 2, 3).settle()
-    voteless.launch()
-    wait_for(lambda: voteless.role() or 'To keep this data' in voteless.log(), 'server 1 to join or refuse')
-    assert voteless.role() is None
-    ensemble.kill_all()
-    for sid in (2, 3):
-        shutil.rmtree(files_of(ensemble[sid]))
-    offset = ensemble[2].log_size()
-    launch(ensemble, 1, 2)
-    ensemble[2].wait_for_log('This server has no data, and other members have', offset)
-    assert '/kept' in same_tree(launch(ensemble, 3).settle())
+    assert refuses_at_start(voteless)
+    voteless.stop()
+    assert stat_of(Server(voteless.kind, {'dataDir': voteless.data_dir}).start(), '/kept')
 
 
 def test_standalone_writes_do_not_restore_a_vote(ensemble, voteless):
     """Server 3 may be the only one that has an acknowledged write."""
     run_alone(voteless, lambda client: client.create('/kept'))
     launch(ensemble, 1, 2)
-    wait_for(lambda: voteless.role() or re.search('members have: it has no vote|To keep this data', voteless.log()),
-             'the decision')
+    ensemble[2].wait_for_log('server 1 has no vote, because its data is damaged')
     assert (voteless.role(), ensemble[2].role()) == (None, None)
+
+
+def test_a_member_without_a_vote_follows_a_leader_with_its_standalone_writes(ensemble):
+    """The marker ends with the first transaction of the ensemble, so a later loss of logs cannot revive it."""
+    create(ensemble.start()[1], '/before')
+    same_tree(ensemble)
+    ensemble.kill_all()
+    run_alone(ensemble[1], lambda client: client.create('/kept'))
+    launch(ensemble, 1, 2).settle().start()
+    ensemble[1].stop()
+    ensemble.settle()
+    remove_vote(files_of(ensemble[1]))
+    marker = files_of(ensemble[1]) / 'paddock.standalone'
+    assert not refuses_at_start(ensemble[1])
+    assert marker.exists()
+    create(ensemble[1], '/after')
+    wait_for(lambda: not marker.exists(), 'the end of the marker')
+    assert '/kept' in same_tree(ensemble)
+
+
+def test_a_member_without_a_vote_keeps_refusing_after_a_restart(ensemble):
+    """The epoch of the emptied members catches up with its own."""
+    create(ensemble.start()[1], '/kept')
+    same_tree(ensemble)
+    ensemble.kill_all()
+    ensemble.start().kill_all()
+    remove_vote(files_of(ensemble[1]))
+    for sid in (2, 3):
+        shutil.rmtree(files_of(ensemble[sid]))
+    for _ in range(3):
+        launch(ensemble, 2, 3).settle()
+        assert refuses_at_start(ensemble[1])
+        wait_for((files_of(ensemble[1]) / 'paddock.refused').exists, 'the marker')
+        ensemble.kill_all()
 
 
 def test_a_member_without_a_vote_returns_after_standalone_reads(ensemble, voteless):
