@@ -41,8 +41,10 @@ public class Workload extends Driver {
     }
 
     void begin() throws Exception {
+        // After a restart of all brokers, the client may know only the first one, and would wait for it if it stops.
         admin = Admin.create(Map.of("bootstrap.servers", HOSTS, "request.timeout.ms", TIMEOUT_MS / 2,
-                                    "default.api.timeout.ms", TIMEOUT_MS));
+                                    "default.api.timeout.ms", TIMEOUT_MS,
+                                    "metadata.recovery.strategy", "rebootstrap"));
         await("all brokers are registered", () -> admin.describeCluster().nodes().get().size() == BROKERS);
         Map<Integer, List<Integer>> places = new HashMap<>(), onePerBroker = new HashMap<>();
         for (int p = 0; p < BROKERS; p++) onePerBroker.put(p, replicas(p, 1));
