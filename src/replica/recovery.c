@@ -271,8 +271,8 @@ void zk_recovery_take_stored(zk_replica_t *replica, const zk_stored_state_t *sto
     zk_zab_set_standing(replica->zab, stored->standing);
     if (!stored->may_vote)
         zk_zab_held(replica->zab, stored->damaged_zxid);
-    else if (stored->has_standalone_writes)
-        zk_zab_held(replica->zab, zk_zab_last_logged(replica->zab));
+    if (stored->has_standalone_writes)
+        zk_zab_protect_standalone_writes(replica->zab);
 }
 
 bool zk_replica_load_txn(zk_replica_t *replica, const zk_txn_decoded_t *txn, zk_str_t payload)

@@ -59,18 +59,15 @@ apr_status_t zk_server_load_epochs(zk_server_t *server, int64_t last_zxid, zk_st
         return rv;
     stored->accepted_epoch = epochs.accepted;
     stored->current_epoch = epochs.current;
+    stored->standing = epochs.is_restored ? ZK_ZAB_RESTORED : epochs.is_refused ? ZK_ZAB_REFUSED : ZK_ZAB_MEMBER;
     stored->may_vote = stored->may_vote && last_zxid >= 0;
     if (!stored->may_vote) {
         zk_warn("This server has no state that counts: it follows, and votes once it has one");
         stored->damaged_zxid = find_held(server, last_zxid);
-        if (stored->has_standalone_writes || epochs.is_refused) /* otherwise it accepts any leader's snapshot */
-            stored->standing = ZK_ZAB_REFUSED;
     } else if (epochs.is_restored) {
         zk_info("This server has restored data: it counts until a member is found that the ensemble has served with");
-        stored->standing = ZK_ZAB_RESTORED;
     } else if (epochs.is_refused) {
         zk_warn("The ensemble began again without the data of this server: it leads only members without data");
-        stored->standing = ZK_ZAB_REFUSED;
     }
     return APR_SUCCESS;
 }

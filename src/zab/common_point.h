@@ -15,7 +15,10 @@
  *
  * A leader describes its history up to the zxid that the learner has reported, in the data of DIFF, TRUNC and SNAP
  * (docs/developing/quorum-protocol.md).  To compare an earlier point, the learner connects again and reports that
- * one.  ZooKeeper describes nothing, so the learner reports the zxid before the point and reads the first proposal. */
+ * one.  ZooKeeper describes nothing, so the learner reports the zxid before the point and reads the first proposal.
+ *
+ * A learner without a vote is judged alike, because its data may be the last copy.  It reports its zxid only on a
+ * second connection, which does not count as a vote, and it accepts only a snapshot. */
 #ifndef ZK_ZAB_COMMON_POINT_H
 #define ZK_ZAB_COMMON_POINT_H
 

@@ -206,6 +206,7 @@ void zk_leader_count_newleader(zk_zab_t *zab, int64_t sid, zk_zab_outputs_t *out
     if (zab->phase == ZK_ZAB_SYNCHRONIZATION && zk_leader_has_quorum(zab, lead->newleader)) {
         log_supporters(zab);
         zab->may_vote = true;
+        zab->standalone_zxid = 0;
         zab->held_zxid = ZK_HELD_UNKNOWN;
         if (zab->voters.next != NULL)
             zk_reconfig_lead(zab, zk_reconfig_designated(zab), outputs);

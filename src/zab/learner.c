@@ -255,9 +255,9 @@ static void connect_again(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     zk_learner_t *learner = &zab->learner;
 
     zk_info("Connecting to server %" PRId64 " again %s", learner->master,
-            learner->evidence.is_query       ? "to compare the histories"
-            : learner->evidence.reported < 0 ? "for a snapshot: the histories are not known to agree"
-                                             : "to synchronize: the histories agree");
+            learner->evidence.reported < 0                 ? "for a snapshot: the histories are not known to agree"
+            : learner->evidence.is_query || !zab->may_vote ? "to compare the histories"
+                                                           : "to synchronize: the histories agree");
     zk_machine_close(learner->link, outputs);
     learner->link = 0;
     learner->stage = ZK_LEARNER_CONNECTING;
@@ -290,8 +290,10 @@ static zk_sync_verdict_t judge(zk_zab_t *zab, const zk_quorum_packet_t *packet)
 {
     if (zab->standing == ZK_ZAB_RESTORED && (!zab->may_vote || zab->options.is_observer))
         return zk_common_point_judge_restored(zab, packet->data);
-    if ((!zab->may_vote && zab->standing != ZK_ZAB_REFUSED) || zab->standing == ZK_ZAB_RESTORED ||
-        zk_zab_last_logged(zab) <= 0 || ZK_MUTATION(histories_not_compared))
+    if (zab->standing == ZK_ZAB_RESTORED || zk_zab_last_logged(zab) <= 0 || ZK_MUTATION(histories_not_compared))
+        return ZK_SYNC_ACCEPT;
+    /* If it held nothing, its data is from an interrupted synchronization, so it has acknowledged none of it. */
+    if (!zab->may_vote && (zab->held_zxid == 0 || ZK_MUTATION(voteless_member_overwritten)))
         return ZK_SYNC_ACCEPT;
     return zk_sole_voter_is_refused(zab, packet) ? ZK_SYNC_REFUSE : zk_common_point_judge(zab, packet);
 }
@@ -611,6 +613,7 @@ static void saved(zk_zab_t *zab, bool is_current, zk_zab_outputs_t *outputs)
         ZK_ASSERT(zab->accepted_epoch >= learner->epoch && zab->current_epoch == learner->epoch);
         learner->stage = ZK_LEARNER_ACKED;
         zab->may_vote = true;
+        zab->standalone_zxid = 0;
         zab->held_zxid = ZK_HELD_UNKNOWN;
         zk_learner_send(zab, ZK_PACKET_ACK, learner->epoch << 32, ZK_STR_NULL, outputs);
     } else {

@@ -71,6 +71,19 @@ def files_of(member):
     return Path(member.data_dir, 'version-2')
 
 
+def remove_vote(files):
+    """Leave FILES as after a repair that lost transactions."""
+    (files / 'paddock.novote').touch()
+
+
+def refuses_at_start(member):
+    """Start MEMBER, and return whether it refuses the leader."""
+    offset = member.log_size()
+    member.launch()
+    wait_for(lambda: member.role() or 'To keep this data' in member.log_since(offset), 'it to join or refuse')
+    return member.role() is None
+
+
 def stop_after_first_snapshots(ensemble):
     """Stops the running servers when each has taken a snapshot since its start."""
     wait_for(lambda: all('Snapshot taken' in member.log().rpartition('Reading configuration from')[2] for member in ensemble.up()),

@@ -5,7 +5,7 @@ import shutil
 import pytest
 
 from ensemble import steps
-from ensemble.steps import create, files_of, launch, run_alone, stat_of
+from ensemble.steps import create, files_of, launch, refuses_at_start, remove_vote, run_alone, stat_of
 from harness.server import Server
 from harness.trees import same_tree
 from harness.waiting import wait_for
@@ -95,11 +95,6 @@ def reset_epochs(files):
         (files / name).write_text('0')
 
 
-def remove_vote(files):
-    """Leave FILES as after a repair that lost transactions."""
-    (files / 'paddock.novote').touch()
-
-
 def keep_only(name):
     """Return a function that leaves only an empty file NAME."""
     def replace(files):
@@ -118,14 +113,6 @@ def voteless(request, ensemble):
     ensemble.kill_all()
     request.param(files_of(ensemble[1]))
     return ensemble[1]
-
-
-def refuses_at_start(member):
-    """Start MEMBER, and return whether it refuses the leader."""
-    offset = member.log_size()
-    member.launch()
-    wait_for(lambda: member.role() or 'To keep this data' in member.log_since(offset), 'it to join or refuse')
-    return member.role() is None
 
 
 def test_a_member_without_a_vote_keeps_its_standalone_writes(ensemble, voteless):

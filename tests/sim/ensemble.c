@@ -233,6 +233,7 @@ void sim_ensemble_join(sim_t *sim, sim_server_t *server, sim_recovery_t recovery
     stored.current_epoch = server->disk.current_epoch;
     stored.may_vote = !(server->disk.lost || server->disk.has_no_vote) || ZK_MUTATION(damaged_server_votes);
     stored.damaged_zxid = server->disk.lost ? server->disk.lost_zxid : 0;
+    stored.has_standalone_writes = server->delivered > 0 && server->delivered == server->disk.standalone_zxid;
     zk_replica_join(server->replica, &stored, sim_clock_wall_ms(&server->clock, sim->now_us),
                     sim_clock_mono_ms(&server->clock, sim->now_us), &server->actions);
     sim_server_carry_out(sim, server);

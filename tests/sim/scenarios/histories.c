@@ -95,6 +95,52 @@ static void same_epoch(sim_t *sim, int variant)
     meet(sim, begin_again(sim, variant, 1), variant);
 }
 
+/* SERVER has no vote, as after a repair that has lost records, but its data loads. */
+static void lose_vote(sim_server_t *server)
+{
+    server->disk.lost = true;
+    server->disk.lost_zxid = sim_disk_durable(&server->disk);
+}
+
+static void same_epoch_without_vote(sim_t *sim, int variant)
+{
+    sim_server_t *old = begin_again(sim, variant, 1);
+
+    lose_vote(old);
+    meet(sim, old, variant);
+}
+
+/* Only OLD has the last writes of an epoch, so they look like uncommitted proposals.  From variant 3 on, OLD has also
+ * lost its vote. */
+static void standalone_writes(sim_t *sim, int variant)
+{
+    sim_server_t *old = &sim->servers[variant % 3];
+    int64_t common;
+
+    story_leader(sim, 3);
+    story_commits(sim, 20);
+    rest_with_znodes(sim, old);
+    common = sim_disk_durable(&old->disk);
+    story_hush(sim, false);
+    story_commits(sim, 40);
+    rest_with_znodes(sim, old);
+    story_all_off(sim);
+    story_hush(sim, false);
+    story_new_history(sim);
+    sim->has_two_histories = true;
+    for (size_t i = 0; i < sim_disk_above(&old->disk, common); i++)
+        sim_history_keep(sim, old->disk.records[i].zxid, old->disk.records[i].blob);
+    old->disk.standalone_zxid = sim_disk_durable(&old->disk);
+    if (variant >= 3)
+        lose_vote(old);
+    for (sim_server_t *server = sim->servers; server < sim->servers + 3; server++)
+        if (server != old) {
+            sim_disk_truncate(&server->disk, common);
+            story_on(sim, server);
+        }
+    meet(sim, old, variant);
+}
+
 /* Snapshots are frequent, so after a restart too little is in memory to compare the histories. */
 static void short_memory(sim_config_t *config)
 {
@@ -431,6 +477,10 @@ const story_t sim_stories_histories[] = {
      "room_for_another_history", long_memory, later_epoch, 12},
     {"same epoch", "a server with other transactions under the same zxids does not join",
      "histories_not_compared", long_memory, same_epoch, 12},
+    {"same epoch, no vote", "another history does not replace the data of a server without a vote",
+     "voteless_member_overwritten", long_memory, same_epoch_without_vote, 6},
+    {"standalone writes", "a server does not discard the writes that it has acknowledged alone",
+     "standalone_writes_overwritten", long_memory, standalone_writes, 6},
     {"same epoch, tree", "a server with another tree under the same zxid does not join", "trees_not_compared",
      current_release, same_epoch_without_log, 6},
     {"unrelated", "the oldest znodes show another history when no log does", "ancestry_not_compared", many_snapshots,
