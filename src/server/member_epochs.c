@@ -91,6 +91,9 @@ void zk_server_record_standalone(zk_server_t *server, int64_t last_zxid)
     apr_pool_create_ex(&scratch, server->pool, zk_pool_abort, NULL);
     if (zk_standalone_run_begin(server->store, last_zxid, scratch, &note) != APR_SUCCESS)
         zk_warn("If this server returns to its ensemble, its standalone writes may be discarded: %s", note.text);
+    if (zk_store_end_repair(server->store, last_zxid, scratch, &note) != APR_SUCCESS)
+        zk_warn("This server has lost data, so empty its data directory before it returns to its ensemble: %s",
+                note.text);
     apr_pool_destroy(scratch);
 }
 

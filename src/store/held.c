@@ -108,6 +108,13 @@ apr_status_t zk_store_update_vote(const zk_store_t *store, int64_t last_zxid, ap
     return zk_store_marker_set(store, ZK_STORE_NO_VOTE, scratch, note);
 }
 
+apr_status_t zk_store_end_repair(const zk_store_t *store, int64_t last_zxid, apr_pool_t *scratch, zk_note_t *note)
+{
+    /* Without a zxid in the marker, only a leader can return the vote. */
+    return recorded_zxid(store, scratch) > last_zxid ? zk_store_marker_set(store, ZK_STORE_NO_VOTE, scratch, note)
+                                                     : APR_SUCCESS;
+}
+
 apr_status_t zk_store_held_zxid(const zk_store_t *store, int64_t *zxid, apr_pool_t *scratch,
                                 zk_note_t *note)
 {

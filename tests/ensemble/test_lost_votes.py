@@ -5,10 +5,11 @@ import shutil
 import pytest
 
 from ensemble import steps
-from ensemble.steps import create, files_of, launch, refuses_at_start, remove_vote, stat_of
+from ensemble.steps import create, files_of, launch, refuses_at_start, remove_vote, run_alone, stat_of
 from harness.data_files import logs, snapshots
 from harness.server import Server
 from harness.trees import same_tree
+from harness.waiting import wait_for
 
 LEADERS = ['ours', pytest.param('java', marks=pytest.mark.java)]
 
@@ -64,3 +65,28 @@ def test_it_joins_its_own_ensemble_with_a_snapshot(ours, kind):
     assert not refuses_at_start(ensemble[1])
     assert 'Getting a snapshot' in ensemble[1].log_since(offset)
     assert {'/kept', '/later'} <= set(same_tree(ensemble))
+
+
+@pytest.mark.parametrize('is_writing', [False, True], ids=['sessions', 'writes'])
+def test_standalone_transactions_do_not_count_as_a_repair(ours, is_writing):
+    """Server 2 lacks a write that server 1 has lost, so the two must not elect a leader."""
+    ensemble = steps.patient([ours] * 3).start()
+    create(ensemble[1], '/before')
+    same_tree(ensemble)
+    ensemble[2].stop()
+    create(ensemble.settle()[1], '/lost')
+    ensemble.kill_all()
+    log = logs(ensemble[1])[-1]
+    intact = log.read_bytes()
+    log.write_bytes(intact.replace(b'/lost', b'/lust'))
+    ensemble[1].launch().wait_for_log('This server has no state that counts')
+    ensemble[1].stop()
+    log.write_bytes(intact[:intact.index(b'/lost')])  # the operator gives up the damaged record
+    run_alone(ensemble[1], (lambda client: client.create('/alone')) if is_writing else None, sessions=5)
+
+    offset = ensemble[2].log_size()
+    launch(ensemble, 1, 2)
+    wait_for(lambda: ensemble[2].role() or 'server 1 has no vote' in ensemble[2].log_since(offset), 'the decision')
+    assert (ensemble[1].role(), ensemble[2].role()) == (None, None)
+    ensemble[1].stop()
+    assert stat_of(launch(ensemble, 3).settle()[2], '/lost')
