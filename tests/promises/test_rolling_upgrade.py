@@ -1,4 +1,6 @@
-"""Tests a rolling upgrade from the last release under load, with default timeouts, while leaders of both are suspended."""
+"""Tests a rolling upgrade from the last release and back, under load, while leaders of both releases are suspended."""
+
+import itertools
 
 import pytest
 
@@ -34,9 +36,9 @@ def suspend_as_leader(member, load):
 def test_no_write_and_no_session_is_lost(ours, released):
     ensemble = Ensemble([released] * 3, cfg=DEFAULTS).start()
     load = Load([member.address for member in ensemble], pause=0.02)
-    for upgraded in ensemble:
-        upgraded.stop()
-        upgraded.launch(ours)
+    for release, replaced in itertools.product((ours, released), ensemble):
+        replaced.stop()
+        replaced.launch(release)
         ensemble.settle()
         for member in ensemble:
             suspend_as_leader(member, load)
