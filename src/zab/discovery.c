@@ -358,6 +358,9 @@ void zk_discovery_ack_epoch(zk_zab_t *zab, zk_peer_t *peer, const zk_quorum_pack
     }
     peer->last_zxid = packet->zxid;
     peer->stage = ZK_PEER_WAIT_SYNC;
+    if (peer->last_zxid > 0 && zk_reader_left(&reader) >= 4)
+        peer->has_other_txn =
+            (uint32_t)zk_read_int(&reader) != zk_zab_history_find_mark(&zab->history, peer->last_zxid).crc;
     lacking = find_lacking(zab, peer, epoch, &reader);
     lacking.is_set = lacking.is_set && place >= 0 && !peer->is_observer;
     peer->forgot_epochs = lacking.is_set && peer->accepted_epoch == 0;
@@ -483,21 +486,27 @@ void zk_discovery_answer(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     int64_t held = is_restored ? 0 : zab->may_vote ? zk_zab_last_durable(zab) : zab->held_zxid;
     int64_t last = tells_last ? zk_zab_last_durable(zab) : -1;
     zk_evidence_t *evidence = &zab->learner.evidence;
-    bool tells_held;
     char bytes[20];
+    size_t size = 4;
 
     ZK_ASSERT(zab->learner.stage == ZK_LEARNER_GREETED || zab->learner.stage == ZK_LEARNER_SAVING_ACCEPTED);
     ZK_ASSERT(zab->accepted_epoch == zab->learner.epoch || !zab->may_vote); /* invariant 1 */
     /* The leader does not count a repeated ACKEPOCH as a vote, so only that one may report another zxid. */
     if (!evidence->is_repeated || !zab->learner.repeats_epoch)
         *evidence = (zk_evidence_t){.reported = last};
-    tells_held = evidence->reported == -1 && held != ZK_HELD_UNKNOWN;
     zab->asks_for_snapshot = false;
     zk_put_u32(bytes, (uint32_t)(int32_t)epoch);
-    zk_put_u64(bytes + 4, (uint64_t)zab->current_epoch);
-    zk_put_u64(bytes + 12, (uint64_t)held);
+    /* The fields after the epoch are Paddock's own; upstream does not read that far. */
+    if (evidence->reported == -1 && held != ZK_HELD_UNKNOWN) {
+        zk_put_u64(bytes + 4, (uint64_t)zab->current_epoch);
+        zk_put_u64(bytes + 12, (uint64_t)held);
+        size = 20;
+    } else if (zab->learner.features != 0 && zk_zxid_epoch(evidence->reported) == zab->learner.epoch) {
+        /* The leader may count this zxid as an ack, but a standalone run can have used it too. */
+        zk_put_u32(bytes + 4, zk_zab_history_find_mark(&zab->history, evidence->reported).crc);
+        size = 8;
+    }
     zab->learner.stage = ZK_LEARNER_ACKED_EPOCH;
     zab->phase = ZK_ZAB_SYNCHRONIZATION;
-    /* The fields after the epoch are Paddock's own; upstream does not read that far. */
-    zk_learner_send(zab, ZK_PACKET_ACKEPOCH, evidence->reported, zk_str_n(bytes, tells_held ? 20 : 4), outputs);
+    zk_learner_send(zab, ZK_PACKET_ACKEPOCH, evidence->reported, zk_str_n(bytes, size), outputs);
 }

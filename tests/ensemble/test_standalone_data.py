@@ -6,6 +6,9 @@ import pytest
 
 from ensemble import steps
 from ensemble.steps import create, files_of, launch, refuses_at_start, remove_vote, run_alone, stat_of
+from harness import wire as w
+from harness.client import Client
+from harness.disk import Disk
 from harness.server import Server
 from harness.trees import same_tree
 from harness.waiting import wait_for
@@ -170,6 +173,43 @@ def test_a_member_without_a_vote_returns_after_standalone_reads(ensemble, votele
     """Sessions alone are no reason to refuse the leader."""
     run_alone(voteless, sessions=2)
     assert '/before' in same_tree(ensemble.start())
+
+
+@pytest.mark.parametrize('has_vote', [True, False])
+def test_a_standalone_transaction_is_no_acknowledgement_of_a_proposal(ensemble, has_vote):
+    """The leader proposes a write under the zxid that server 1 has meanwhile used for a standalone write."""
+    disk = Disk(ensemble[2])
+    writer = Client(launch(ensemble, 2, 3).settle().start().leader())
+    writer.create('/before')
+    steps.wait_until_logged(ensemble[1], '/before')
+    steps.wait_until_logged(ensemble[2], '/before')
+    with disk.hangs():
+        ensemble[1].kill()
+        run_alone(ensemble[1], lambda client: client.create('/kept'))
+        if not has_vote:
+            remove_vote(files_of(ensemble[1]))
+        for xid in (1, 2):
+            writer.send(w.request(xid, w.CREATE, w.create(f'/proposed{xid}')))
+        steps.wait_until_logged(ensemble[3], '/proposed2')
+        before = ensemble[3].zxid()
+        assert refuses_at_start(ensemble[1])
+        assert ensemble[3].zxid() == before
+
+
+def test_a_follower_that_has_logged_a_proposal_acknowledges_it_by_reconnecting(ensemble):
+    """Without a standalone run, its last transaction is the leader's, so it needs no snapshot."""
+    disks = [Disk(ensemble[sid]) for sid in (1, 2)]
+    writer = Client(launch(ensemble, 2, 3).settle().start().leader())
+    with disks[1].hangs():
+        writer.create('/on-1-and-3')  # so no earlier sync of server 1 is still in progress
+        with disks[0].hangs():
+            writer.send(w.request(1, w.CREATE, w.create('/proposed')))
+            steps.wait_until_logged(ensemble[1], '/proposed')
+            ensemble[1].kill()
+        offset = ensemble[1].log_size()
+        ensemble[1].launch().wait_for_log('Learner received UPTODATE', offset)
+        assert writer.reply(w.CREATE).err == w.OK
+    assert 'Getting a snapshot' not in ensemble[1].log_since(offset)
 
 
 def test_a_standalone_run_replaces_its_deleted_marker(ensemble):
