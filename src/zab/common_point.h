@@ -50,7 +50,7 @@ typedef struct zk_evidence {
     bool is_query;     /* this connection only compares `queried` */
     bool has_points;   /* the leader describes its history */
     bool trees_agree;  /* at `offered` */
-    bool had_tree;     /* the leader once had the learner's present tree */
+    bool had_tree;     /* the leader once had a tree that the learner has had since its last write */
     bool lacks_write;  /* the leader certainly lacks the learner's last write */
     bool was_refused;  /* the leader has refused to follow a server with the learner's history */
     zk_data_summary_t leader;

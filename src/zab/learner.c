@@ -255,7 +255,7 @@ static void connect_again(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     zk_learner_t *learner = &zab->learner;
 
     zk_info("Connecting to server %" PRId64 " again %s", learner->master,
-            learner->evidence.reported < 0                 ? "for a snapshot: the histories are not known to agree"
+            learner->evidence.reported < 0                 ? "for a snapshot"
             : learner->evidence.is_query || !zab->may_vote ? "to compare the histories"
                                                            : "to synchronize: the histories agree");
     zk_machine_close(learner->link, outputs);
