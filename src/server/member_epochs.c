@@ -62,7 +62,7 @@ apr_status_t zk_server_load_epochs(zk_server_t *server, int64_t last_zxid, zk_st
     stored->standing = epochs.is_restored ? ZK_ZAB_RESTORED : epochs.is_refused ? ZK_ZAB_REFUSED : ZK_ZAB_MEMBER;
     stored->may_vote = stored->may_vote && last_zxid >= 0;
     if (!stored->may_vote) {
-        zk_warn("This server has no state that counts: it follows, and votes once it has one");
+        zk_warn("This server has no state that counts: it votes again once it has accepted the state of a leader");
         stored->damaged_zxid = find_held(server, last_zxid);
     } else if (epochs.is_restored) {
         zk_info("This server has restored data: it counts until a member is found that the ensemble has served with");
@@ -91,7 +91,7 @@ void zk_server_record_standalone(zk_server_t *server, int64_t last_zxid)
     apr_pool_create_ex(&scratch, server->pool, zk_pool_abort, NULL);
     if (zk_standalone_run_begin(server->store, last_zxid, scratch, &note) != APR_SUCCESS)
         zk_warn("If this server returns to its ensemble, its standalone writes may be discarded: %s", note.text);
-    if (zk_store_end_repair(server->store, last_zxid, scratch, &note) != APR_SUCCESS)
+    if (zk_store_record_loss(server->store, last_zxid, scratch, &note) != APR_SUCCESS)
         zk_warn("This server has lost data, so empty its data directory before it returns to its ensemble: %s",
                 note.text);
     apr_pool_destroy(scratch);

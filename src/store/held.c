@@ -108,11 +108,24 @@ apr_status_t zk_store_update_vote(const zk_store_t *store, int64_t last_zxid, ap
     return zk_store_marker_set(store, ZK_STORE_NO_VOTE, scratch, note);
 }
 
-apr_status_t zk_store_end_repair(const zk_store_t *store, int64_t last_zxid, apr_pool_t *scratch, zk_note_t *note)
+/* Restored data has epoch files too, but has acknowledged nothing to a leader. */
+static bool has_entered_epoch(const zk_store_t *store, apr_pool_t *scratch)
+{
+    bool is_restored = false;
+    int64_t epoch;
+
+    if (zk_epoch_read(&epoch, store, "currentEpoch", scratch, NULL) == APR_ENOENT)
+        return false;
+    (void)zk_standing_find(store, ZK_STORE_UNCONFIRMED, epoch, &is_restored, scratch, NULL);
+    return !is_restored;
+}
+
+apr_status_t zk_store_record_loss(const zk_store_t *store, int64_t last_zxid, apr_pool_t *scratch, zk_note_t *note)
 {
     /* Without a zxid in the marker, only a leader can return the vote. */
-    return recorded_zxid(store, scratch) > last_zxid ? zk_store_marker_set(store, ZK_STORE_NO_VOTE, scratch, note)
-                                                     : APR_SUCCESS;
+    if (recorded_zxid(store, scratch) > last_zxid || (store->lacks_logs && has_entered_epoch(store, scratch)))
+        return zk_store_marker_set(store, ZK_STORE_NO_VOTE, scratch, note);
+    return APR_SUCCESS;
 }
 
 apr_status_t zk_store_held_zxid(const zk_store_t *store, int64_t *zxid, apr_pool_t *scratch,

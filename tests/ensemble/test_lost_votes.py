@@ -1,12 +1,15 @@
 """Tests members that have lost their vote, but still have data that loads."""
 
 import shutil
+from pathlib import Path
 
 import pytest
 
 from ensemble import steps
 from ensemble.steps import create, files_of, launch, refuses_at_start, remove_vote, run_alone, stat_of
-from harness.data_files import logs, snapshots
+from harness import wire as w
+from harness.client import Client
+from harness.data_files import logs, snapshots, zxid_of
 from harness.server import Server
 from harness.trees import same_tree
 from harness.waiting import wait_for
@@ -67,15 +70,37 @@ def test_it_joins_its_own_ensemble_with_a_snapshot(ours, kind):
     assert {'/kept', '/later'} <= set(same_tree(ensemble))
 
 
-@pytest.mark.parametrize('is_writing', [False, True], ids=['sessions', 'writes'])
-def test_standalone_transactions_do_not_count_as_a_repair(ours, is_writing):
-    """Server 2 lacks a write that server 1 has lost, so the two must not elect a leader."""
-    ensemble = steps.patient([ours] * 3).start()
-    create(ensemble[1], '/before')
+def acknowledge_without_server_2(ensemble):
+    """Only the logs of the servers 1 and 3 have /lost. All servers are stopped afterwards."""
+    create(ensemble.start()[1], '/before')
     same_tree(ensemble)
     ensemble[2].stop()
     create(ensemble.settle()[1], '/lost')
     ensemble.kill_all()
+    return ensemble
+
+
+def assert_election_waits_for_server_3(ensemble):
+    """Server 1 has lost a write that server 2 never had, so the two must not elect a leader."""
+    offset = ensemble[2].log_size()
+    launch(ensemble, 1, 2)
+    wait_for(lambda: ensemble[2].role() or 'server 1 has no vote' in ensemble[2].log_since(offset), 'the decision')
+    assert (ensemble[1].role(), ensemble[2].role()) == (None, None)
+    ensemble[1].stop()
+    assert stat_of(launch(ensemble, 3).settle()[2], '/lost')
+
+
+def start_without_logs(member):
+    """Empties the dataLogDir of MEMBER, confirms that as the manual says, and starts a standalone server there."""
+    log_dir = Path(member.cfg['dataLogDir'])
+    shutil.rmtree(log_dir / 'version-2')
+    (log_dir / 'initialize').touch()
+    return Server(member.kind, {'dataDir': member.data_dir, 'dataLogDir': log_dir}).start()
+
+
+@pytest.mark.parametrize('is_writing', [False, True], ids=['sessions', 'writes'])
+def test_standalone_transactions_do_not_count_as_a_repair(ours, is_writing):
+    ensemble = acknowledge_without_server_2(steps.patient([ours] * 3))
     log = logs(ensemble[1])[-1]
     intact = log.read_bytes()
     log.write_bytes(intact.replace(b'/lost', b'/lust'))
@@ -83,10 +108,33 @@ def test_standalone_transactions_do_not_count_as_a_repair(ours, is_writing):
     ensemble[1].stop()
     log.write_bytes(intact[:intact.index(b'/lost')])  # the operator gives up the damaged record
     run_alone(ensemble[1], (lambda client: client.create('/alone')) if is_writing else None, sessions=5)
+    assert_election_waits_for_server_3(ensemble)
 
-    offset = ensemble[2].log_size()
-    launch(ensemble, 1, 2)
-    wait_for(lambda: ensemble[2].role() or 'server 1 has no vote' in ensemble[2].log_since(offset), 'the decision')
-    assert (ensemble[1].role(), ensemble[2].role()) == (None, None)
-    ensemble[1].stop()
-    assert stat_of(launch(ensemble, 3).settle()[2], '/lost')
+
+def test_a_standalone_start_does_not_hide_lost_logs(ours):
+    ensemble = steps.patient([ours] * 3)
+    ensemble[1].cfg['dataLogDir'] = ensemble[1].home + '/datalog'
+    acknowledge_without_server_2(ensemble)
+    start_without_logs(ensemble[1]).stop()
+    assert_election_waits_for_server_3(ensemble)
+
+
+def test_it_joins_after_an_ephemeral_has_expired_in_a_standalone_run(ours):
+    """Its snapshot then has its last write, but its present tree is one that the leader never had."""
+    ensemble = steps.patient([ours] * 3)
+    member = ensemble[1]
+    member.cfg['dataLogDir'] = member.home + '/datalog'
+    create(launch(ensemble, 2, 3).settle().start()[1], '/kept')
+    owner = Client(ensemble[2], timeout=4000)
+    owner.create('/kept/ephemeral', flags=w.EPHEMERAL)
+    created = stat_of(member, '/kept/ephemeral').czxid
+    member.stop()
+    member.start()
+    wait_for(lambda: zxid_of(snapshots(member)[-1]) >= created, 'the snapshot of the start')
+    member.stop()
+    create(ensemble[2], '/later', '/latest')
+    alone = start_without_logs(member)
+    reader = Client(alone)
+    wait_for(lambda: not reader.exists('/kept/ephemeral'), 'the expiry')
+    alone.stop()
+    assert not refuses_at_start(member)
