@@ -359,8 +359,8 @@ void zk_discovery_ack_epoch(zk_zab_t *zab, zk_peer_t *peer, const zk_quorum_pack
     peer->last_zxid = packet->zxid;
     peer->stage = ZK_PEER_WAIT_SYNC;
     if (peer->last_zxid > 0 && zk_reader_left(&reader) >= 4)
-        peer->has_other_txn =
-            (uint32_t)zk_read_int(&reader) != zk_zab_history_find_mark(&zab->history, peer->last_zxid).crc;
+        peer->has_our_txn =
+            (uint32_t)zk_read_int(&reader) == zk_zab_history_find_mark(&zab->history, peer->last_zxid).crc;
     lacking = find_lacking(zab, peer, epoch, &reader);
     lacking.is_set = lacking.is_set && place >= 0 && !peer->is_observer;
     peer->forgot_epochs = lacking.is_set && peer->accepted_epoch == 0;

@@ -228,12 +228,13 @@ static bool find_place(const zk_zab_t *zab, const zk_peer_t *peer, size_t *posit
 }
 
 /* Has the learner logged txns that are not committed yet, as a follower in this leader's epoch?  If
- * so, its log is as good as an ack. */
+ * so, its log is as good as an ack.  The zxid alone does not prove that, because a standalone run
+ * continues the epoch. */
 static bool holds_outstanding(zk_zab_t *zab, const zk_peer_t *peer)
 {
     int32_t place = zk_voters_place(&zab->voters, peer->sid);
 
-    return place >= 0 && !peer->is_observer && zab->lead.newleader[place] && !peer->has_other_txn &&
+    return place >= 0 && !peer->is_observer && zab->lead.newleader[place] && peer->has_our_txn &&
            peer->last_zxid > zk_zab_last_committed(zab) && zk_zxid_counter(peer->last_zxid) != 0 &&
            zk_zxid_epoch(peer->last_zxid) == zab->lead.epoch &&
            peer->last_zxid <= zab->lead.last_proposed;

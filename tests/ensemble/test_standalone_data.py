@@ -196,6 +196,26 @@ def test_a_standalone_transaction_is_no_acknowledgement_of_a_proposal(ensemble, 
         assert ensemble[3].zxid() == before
 
 
+@pytest.mark.java
+def test_a_standalone_session_of_a_java_follower_is_no_acknowledgement(ours, java):
+    """ZooKeeper sends no checksum, so the leader cannot tell whose transaction it has."""
+    ensemble = steps.patient([java, ours, ours])
+    disk = Disk(ensemble[2])
+    writer = Client(launch(ensemble, 2, 3).settle().start().leader())
+    writer.create('/before')
+    steps.wait_until_logged(ensemble[1], '/before')
+    with disk.hangs():
+        ensemble[1].kill()
+        alone = Server(java, {'dataDir': ensemble[1].data_dir}).start()
+        Client(alone)
+        alone.kill()
+        writer.send(w.request(1, w.CREATE, w.create('/proposed')))
+        steps.wait_until_logged(ensemble[3], '/proposed')
+        ensemble[1].launch()
+        assert writer.reply(w.CREATE).err == w.OK
+    assert '/proposed' in same_tree(ensemble.settle())
+
+
 def test_a_follower_that_has_logged_a_proposal_acknowledges_it_by_reconnecting(ensemble):
     """Without a standalone run, its last transaction is the leader's, so it needs no snapshot."""
     disks = [Disk(ensemble[sid]) for sid in (1, 2)]

@@ -188,11 +188,14 @@ static void a_server_with_uncommitted_proposals_gets_a_trunc_if_all_servers_supp
     CU_ASSERT_EQUAL(cluster_count(2, 3, ZK_PACKET_TRUNC), 1);
 }
 
-/* A follower restarts while proposals are not yet committed: those in its log count, and none is
- * sent again. */
-static void a_server_that_has_the_uncommitted_proposals_gets_only_their_commits(void)
+/* Server 1 restarts while only its log has a proposal.  Without FEATURES it sends no checksum, like ZooKeeper. */
+static void restart_with_uncommitted_proposal(uint32_t features)
 {
-    cluster_start_all(3, 3);
+    for (int64_t sid = 1; sid <= 3; sid++)
+        cluster_add(sid, 3)->features = features;
+    for (int64_t sid = 1; sid <= 3; sid++)
+        cluster_start(sid);
+    cluster_run(1000);
     cluster_hold_disk(3, true);
     cluster_stall(3, 2, true);
     cluster_propose(1);
@@ -202,6 +205,23 @@ static void a_server_that_has_the_uncommitted_proposals_gets_only_their_commits(
     cluster_crash(1);
     cluster_start(1);
     cluster_run(300);
+}
+
+static void an_uncommitted_zxid_without_a_checksum_gets_a_snap(void)
+{
+    restart_with_uncommitted_proposal(0);
+    CU_ASSERT_EQUAL(cluster_count(3, 1, ZK_PACKET_SNAP), 1);
+    cluster_hold_disk(3, false);
+    cluster_stall(3, 2, false);
+    cluster_run(1000);
+    CU_ASSERT_TRUE(cluster_has(1, 1));
+    CU_ASSERT_TRUE(cluster_agree(3));
+}
+
+/* The proposals in its log count, and none is sent again. */
+static void a_server_that_has_the_uncommitted_proposals_gets_only_their_commits(void)
+{
+    restart_with_uncommitted_proposal(ZK_ZAB_FEATURE_HANDOVER);
     CU_ASSERT_EQUAL(cluster_count(3, 1, ZK_PACKET_SNAP), 0);
     CU_ASSERT_EQUAL(cluster_count(3, 1, ZK_PACKET_DIFF), 0);
     cluster_hold_disk(3, false);
@@ -350,6 +370,7 @@ static const zk_test_t tests[] = {
      a_server_with_uncommitted_proposals_gets_a_trunc_if_all_servers_support_it},
     {"a server that has the uncommitted proposals gets only their COMMITs",
      a_server_that_has_the_uncommitted_proposals_gets_only_their_commits},
+    {"an uncommitted zxid without a checksum gets a SNAP", an_uncommitted_zxid_without_a_checksum_gets_a_snap},
     {"proposals during a SNAP are sent after it", proposals_during_a_snap_are_sent_after_it},
     {"committed writes survive random crashes", committed_writes_survive_random_crashes},
     {"a server at the beginning of an epoch without transactions gets a SNAP",
