@@ -5,6 +5,7 @@
 #include "base/log.h"
 #include "server/past_logs.h"
 #include "server/server_internal.h"
+#include "store/datadir.h"
 #include "store/held.h"
 #include "store/standalone_run.h"
 #include "zab/lacking.h"
@@ -86,14 +87,17 @@ apr_status_t zk_server_forget_epochs(zk_server_t *server, zk_note_t *note)
 void zk_server_record_standalone(zk_server_t *server, int64_t last_zxid)
 {
     zk_note_t note = {""};
+    bool may_vote;
     apr_pool_t *scratch;
 
     apr_pool_create_ex(&scratch, server->pool, zk_pool_abort, NULL);
     if (zk_standalone_run_begin(server->store, last_zxid, scratch, &note) != APR_SUCCESS)
         zk_warn("If this server returns to its ensemble, its standalone writes may be discarded: %s", note.text);
-    if (zk_store_record_loss(server->store, last_zxid, scratch, &note) != APR_SUCCESS)
+    if (zk_store_end_repair(server->store, last_zxid, scratch, &note) != APR_SUCCESS)
         zk_warn("This server has lost data, so empty its data directory before it returns to its ensemble: %s",
                 note.text);
+    if (zk_store_may_vote(server->store, &may_vote, scratch, NULL) == APR_SUCCESS && !may_vote)
+        zk_warn("This server runs standalone, but " ZK_STORE_NO_VOTE_HELP, zk_store_snapshot_dir(server->store));
     apr_pool_destroy(scratch);
 }
 

@@ -33,6 +33,10 @@
 #define ZK_STORE_LOGGED "paddock.zxid"
 #define ZK_STORE_TAIL_IN_DOUBT "paddock.unsynced"
 #define ZK_STORE_NO_VOTE "paddock.novote"
+/* For a standalone server with that file; the argument is its directory. */
+#define ZK_STORE_NO_VOTE_HELP                                                                                          \
+    "this data has lost transactions of its former ensemble, so it has no vote. If it will not return to that "        \
+    "ensemble, delete '%s/" ZK_STORE_NO_VOTE "'"
 #define ZK_STORE_UNCONFIRMED "paddock.unconfirmed"
 #define ZK_STORE_REFUSED "paddock.refused"
 #define ZK_STORE_STANDALONE "paddock.standalone"

@@ -120,12 +120,21 @@ static bool has_entered_epoch(const zk_store_t *store, apr_pool_t *scratch)
     return !is_restored;
 }
 
-apr_status_t zk_store_record_loss(const zk_store_t *store, int64_t last_zxid, apr_pool_t *scratch, zk_note_t *note)
+apr_status_t zk_store_record_lost_logs(const zk_store_t *store, apr_pool_t *scratch, zk_note_t *note)
 {
-    /* Without a zxid in the marker, only a leader can return the vote. */
-    if (recorded_zxid(store, scratch) > last_zxid || (store->lacks_logs && has_entered_epoch(store, scratch)))
+    /* A standalone server may be running on a member's data, and the member's next start would not notice the loss. */
+    if (store->lacks_logs && !store->options.is_only_voter &&
+        (store->options.others_vote || has_entered_epoch(store, scratch)))
         return zk_store_marker_set(store, ZK_STORE_NO_VOTE, scratch, note);
     return APR_SUCCESS;
+}
+
+apr_status_t zk_store_end_repair(const zk_store_t *store, int64_t last_zxid, apr_pool_t *scratch, zk_note_t *note)
+{
+    /* Without a zxid in the marker, only a leader can return the vote. */
+    if (recorded_zxid(store, scratch) > last_zxid)
+        return zk_store_marker_set(store, ZK_STORE_NO_VOTE, scratch, note);
+    return zk_store_update_vote(store, last_zxid, scratch, note);
 }
 
 apr_status_t zk_store_held_zxid(const zk_store_t *store, int64_t *zxid, apr_pool_t *scratch,

@@ -7,8 +7,10 @@
 #include <string.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/plat_public.h"
 #include "base/value.h"
+#include "store/datadir.h"
 #include "zkserver/credential.h"
 #include "zkserver/service.h"
 
@@ -62,6 +64,7 @@ static bool is_unfinished(const zk_config_t *config)
 bool zk_join_first(zk_join_t *join)
 {
     bool was_running = zk_instance_holds_lock(join->data_dir, join->pool);
+    const char *files = apr_pstrcat(join->pool, join->data_dir, "/" ZK_STORE_VERSION_DIR, NULL);
     const char *digest;
     const char *line;
     zk_config_t *config;
@@ -71,6 +74,8 @@ bool zk_join_first(zk_join_t *join)
         config->distributed && (was_running || !is_unfinished(config)))
         return zk_join_refuse(join, "%s makes this server a member of an ensemble already",
                               join->instance->config_file);
+    if (zk_file_find(apr_pstrcat(join->pool, files, "/" ZK_STORE_NO_VOTE, NULL), join->pool, NULL) == APR_SUCCESS)
+        return zk_join_refuse(join, ZK_STORE_NO_VOTE_HELP ", and run this command again", files);
     if (!find_super_digest(join, &digest) || !zk_join_choose_place(join, !was_running))
         return false;
     if (zk_join_has_only_local_clients(join))

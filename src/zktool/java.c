@@ -380,7 +380,8 @@ static void check_unfinished(java_job_t *job, const zk_store_t *store,
         say(job, ZK_TOOL_INVALID,
             "it would start with an old state: a leader's snapshot is not installed yet; start "
             "Paddock here once, and stop it when it serves");
-    if (apr_stat(&info, apr_pstrcat(pool, zk_store_snapshot_dir(store), "/" ZK_STORE_NO_VOTE, NULL),
+    if ((job->config == NULL || job->config->server->distributed) &&
+        apr_stat(&info, apr_pstrcat(pool, zk_store_snapshot_dir(store), "/" ZK_STORE_NO_VOTE, NULL),
                  APR_FINFO_TYPE, pool) == APR_SUCCESS)
         say(job, ZK_TOOL_INVALID,
             "it would vote without the state that was put aside here as damaged; start Paddock "

@@ -178,6 +178,17 @@ def test_a_join_that_was_killed_at_any_moment_is_finished_by_the_next(places):
         wait_for_value(first.role, LEADER, 'the role of the first server')
 
 
+def test_the_first_server_does_not_begin_with_data_that_has_no_vote(places):
+    first = places[0]
+    marker = first.home / 'data/version-2/paddock.novote'
+    marker.parent.mkdir(parents=True)
+    marker.touch()
+    refused = first.begin_join('--first')
+    assert wait_for_exit(refused) == 1 and f"delete '{marker}'" in Path(refused.log_path).read_text()
+    marker.unlink()
+    first.join('--first')
+
+
 def test_a_join_goes_on_when_its_server_ended_as_the_second_voter(places):
     first, second = places[:2]
     first.join('--first')

@@ -1,6 +1,7 @@
 """Tests members that have lost their vote, but still have data that loads."""
 
 import shutil
+import socket
 from pathlib import Path
 
 import pytest
@@ -90,12 +91,12 @@ def assert_election_waits_for_server_3(ensemble):
     assert stat_of(launch(ensemble, 3).settle()[2], '/lost')
 
 
-def start_without_logs(member):
-    """Empties the dataLogDir of MEMBER, confirms that as the manual says, and starts a standalone server there."""
+def standalone_without_logs(member):
+    """Empties the dataLogDir of MEMBER, confirms that as the manual says, and returns a standalone server for it."""
     log_dir = Path(member.cfg['dataLogDir'])
     shutil.rmtree(log_dir / 'version-2')
     (log_dir / 'initialize').touch()
-    return Server(member.kind, {'dataDir': member.data_dir, 'dataLogDir': log_dir}).start()
+    return Server(member.kind, {'dataDir': member.data_dir, 'dataLogDir': log_dir})
 
 
 @pytest.mark.parametrize('is_writing', [False, True], ids=['sessions', 'writes'])
@@ -111,11 +112,19 @@ def test_standalone_transactions_do_not_count_as_a_repair(ours, is_writing):
     assert_election_waits_for_server_3(ensemble)
 
 
-def test_a_standalone_start_does_not_hide_lost_logs(ours):
+@pytest.mark.parametrize('is_port_taken', [False, True])
+def test_a_standalone_start_does_not_hide_lost_logs(ours, is_port_taken):
     ensemble = steps.patient([ours] * 3)
     ensemble[1].cfg['dataLogDir'] = ensemble[1].home + '/datalog'
     acknowledge_without_server_2(ensemble)
-    start_without_logs(ensemble[1]).stop()
+    alone = standalone_without_logs(ensemble[1])
+    if is_port_taken:
+        with socket.create_server(('127.0.0.1', alone.port)):
+            alone.launch()
+            wait_for(lambda: not alone.alive(), 'the failure')
+    else:
+        alone.start().stop()
+        assert 'If it will not return to that ensemble, delete' in alone.log()
     assert_election_waits_for_server_3(ensemble)
 
 
@@ -133,7 +142,7 @@ def test_it_joins_after_an_ephemeral_has_expired_in_a_standalone_run(ours):
     wait_for(lambda: zxid_of(snapshots(member)[-1]) >= created, 'the snapshot of the start')
     member.stop()
     create(ensemble[2], '/later', '/latest')
-    alone = start_without_logs(member)
+    alone = standalone_without_logs(member).start()
     reader = Client(alone)
     wait_for(lambda: not reader.exists('/kept/ephemeral'), 'the expiry')
     alone.stop()
