@@ -8,7 +8,6 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
-#include "base/file.h"
 #include "base/file_in_use.h"
 #include "base/log.h"
 #include "store/datadir.h"
@@ -24,12 +23,9 @@ void zk_logged_record(const zk_store_t *store, int64_t zxid, apr_pool_t *scratch
     const char *text = apr_psprintf(scratch, "%" APR_INT64_T_FMT "\n", (apr_int64_t)zxid);
     const char *path = path_of(store, scratch);
     zk_patience_t patience = zk_file_set_patience(ZK_PATIENCE_NONE);
-    apr_status_t rv = zk_needed_verify(store->needed, NULL);
 
-    if (rv == APR_SUCCESS)
-        rv = zk_file_write(path, zk_str(text), ZK_FILE_IN_PLACE | ZK_FILE_UNSYNCED, scratch, NULL);
-    if (APR_STATUS_IS_EACCES(rv)) /* left by another account, so replace it */
-        (void)zk_file_write(path, zk_str(text), ZK_FILE_UNSYNCED, scratch, NULL);
+    if (zk_needed_verify(store->needed, NULL) == APR_SUCCESS)
+        (void)zk_marker_write_unsynced(path, text, scratch);
     zk_file_set_patience(patience);
 }
 

@@ -1,4 +1,4 @@
-/* marker.h -- reads the marker files of markers.def, and applies their policies for damage. */
+/* marker.h -- reads and writes the marker files of markers.def, and applies their policies for damage. */
 #ifndef ZK_STORE_MARKER_H
 #define ZK_STORE_MARKER_H
 
@@ -16,6 +16,9 @@ typedef struct zk_marker {
 /* Read the marker NAME in DIR into POOL.  An absent marker is no failure.  For a damaged one, NOTE names the file and
  * the effect even if the policy tolerates it. */
 apr_status_t zk_marker_read(zk_marker_t *marker, const char *dir, const char *name, apr_pool_t *pool, zk_note_t *note);
+
+/* Create or replace the marker PATH with TEXT, without a sync. */
+apr_status_t zk_marker_write_unsynced(const char *path, const char *text, apr_pool_t *scratch);
 
 /* Log a warning for each damaged marker with which STORE can start. */
 void zk_markers_warn_of_damage(const zk_store_t *store, apr_pool_t *scratch);

@@ -192,6 +192,8 @@ static void begin_reload(zk_zab_t *zab, bool is_truncating, int64_t zxid, zk_zab
     ZK_ASSERT(!is_truncating || zxid < zk_zab_last_logged(zab));
     output->zxid = zxid;
     output->link = zab->learner.link;
+    if (zxid < zab->known_commit)
+        zab->known_commit = 0;
     zab->is_reloading = true;
     zab->is_truncating = is_truncating;
     zab->learner.reports_parts = !is_truncating; /* from the first part on, progress is expected
@@ -233,8 +235,8 @@ static void begin_truncation(zk_zab_t *zab, int64_t zxid, zk_zab_outputs_t *outp
     zk_machine_leave(zab, outputs);
 }
 
-/* An observer logs only committed transactions, so its leader lacks some only if voters have lost data.  It follows
- * nevertheless, because it cannot tell them from uncommitted proposals that it logged while it was a voter. */
+/* An observer logs only committed transactions, so its leader lacks some only if voters have lost data.  Unless it
+ * knows of their commit, it follows nevertheless, because it may have logged them as a voter. */
 static void report_discarded_commits(const zk_zab_t *zab, const zk_quorum_packet_t *packet)
 {
     int64_t last = zk_zab_last_logged(zab);

@@ -19,6 +19,10 @@ PLANS = {
     'all members damaged': 'ensemble split; settle; restart 123; settle; write; stop 123; expire 123 2; settle',
     'restored beside a new ensemble': 'ensemble; settle; save 3; kill 123; empty 123 both directory; start 12; write; recover 3 3; settle',
     'restored after a trial': 'ensemble; settle; save 3; kill 123; empty 12 both directory; start 12; trial; stop 12; recover 3 3; settle',
+    'majority rolled back':
+        'ensemble; settle; save 123; restart 3; elect; kill 123; restore 32 own; start 32; write; stop 123; settle',
+    'late volumes': 'ensemble; settle; kill 1; write; stop 23; hide 23 both; start 1; start 23; write; stop 123; mount 23; '
+                    'start 1; start 2; write; settle',
     'forced': 'ensemble; force 1 emptied; settle',
     'all logs lost': 'ensemble split; settle; restart 123; write; stop 123; empty 123 log files; settle',
     'dataDir not mounted after a restore':

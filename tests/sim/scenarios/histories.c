@@ -110,9 +110,9 @@ static void same_epoch_without_vote(sim_t *sim, int variant)
     meet(sim, old, variant);
 }
 
-/* Only OLD has the last writes of an epoch, so they look like uncommitted proposals.  From variant 3 on, OLD has also
- * lost its vote. */
-static void standalone_writes(sim_t *sim, int variant)
+/* Two servers go back within an epoch, and start without the third, which is returned.  Its log alone does not show
+ * that its later writes are more than uncommitted proposals. */
+static sim_server_t *lose_last_writes(sim_t *sim, int variant)
 {
     sim_server_t *old = &sim->servers[variant % 3];
     int64_t common;
@@ -130,14 +130,27 @@ static void standalone_writes(sim_t *sim, int variant)
     sim->has_two_histories = true;
     for (size_t i = 0; i < sim_disk_above(&old->disk, common); i++)
         sim_history_keep(sim, old->disk.records[i].zxid, old->disk.records[i].blob);
-    old->disk.standalone_zxid = sim_disk_durable(&old->disk);
-    if (variant >= 3)
-        lose_vote(old);
     for (sim_server_t *server = sim->servers; server < sim->servers + 3; server++)
         if (server != old) {
             sim_disk_truncate(&server->disk, common);
             story_on(sim, server);
         }
+    if (variant >= 3)
+        lose_vote(old);
+    return old;
+}
+
+static void committed_writes(sim_t *sim, int variant)
+{
+    meet(sim, lose_last_writes(sim, variant), variant);
+}
+
+static void standalone_writes(sim_t *sim, int variant)
+{
+    sim_server_t *old = lose_last_writes(sim, variant);
+
+    old->disk.known_commit = 0;
+    old->disk.standalone_zxid = sim_disk_durable(&old->disk);
     meet(sim, old, variant);
 }
 
@@ -479,6 +492,8 @@ const story_t sim_stories_histories[] = {
      "histories_not_compared", long_memory, same_epoch, 12},
     {"same epoch, no vote", "another history does not replace the data of a server without a vote",
      "voteless_member_overwritten", long_memory, same_epoch_without_vote, 6},
+    {"committed writes", "a server does not discard the writes whose commit it has seen", "commits_discarded",
+     long_memory, committed_writes, 6},
     {"standalone writes", "a server does not discard the writes that it has acknowledged alone",
      "standalone_writes_overwritten", long_memory, standalone_writes, 6},
     {"same epoch, tree", "a server with another tree under the same zxid does not join", "trees_not_compared",

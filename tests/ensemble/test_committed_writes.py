@@ -1,0 +1,72 @@
+"""Tests that a member keeps the writes whose commit it has seen, after the other members have lost them."""
+
+import shutil
+from pathlib import Path
+
+import pytest
+
+from ensemble import steps
+from ensemble.steps import create, files_of, launch, stat_of
+from harness.client import Client
+from harness.trees import same_tree
+from harness.waiting import wait_for
+
+
+def marked_commit(member):
+    return int((files_of(member) / 'paddock.committed').read_text())
+
+
+def lose_a_write(ensemble, witness, crashes=False):
+    """Leaves /lost only on the stopped WITNESS, and restarts servers 1 and 2 with older data.
+
+    The session of that write is in the older data too."""
+    copy = Path(ensemble.home, 'copy')
+    with Client(witness) as client:
+        client.create('/old')
+        steps.wait_until_logged(ensemble[1], '/old')
+        ensemble[1].stop()
+        shutil.copytree(files_of(ensemble[1]), copy)
+        client.create('/lost')
+        zxid = client.exists('/lost').czxid
+    steps.wait_until_logged(witness, '/lost')
+    if crashes:
+        wait_for(lambda: marked_commit(witness) >= zxid, 'the record of the commit', ignore=(OSError, ValueError))
+        witness.kill()
+    for member in witness, ensemble[2], ensemble[3]:
+        member.stop()
+    shutil.rmtree(files_of(ensemble[2]))
+    shutil.copytree(copy, files_of(ensemble[2]))
+    create(launch(ensemble, 1, 2).settle([1, 2])[1], '/new')
+
+
+def assert_refuses(ensemble, witness):
+    offset = witness.log_size()
+    witness.launch().wait_for_log('To keep this data', offset)
+    assert witness.role() is None
+    steps.wait_until_logged(witness, '/lost')
+    assert stat_of(ensemble.settle([1, 2])[1], '/new')
+
+
+@pytest.mark.parametrize('crashes', [False, True])
+@pytest.mark.parametrize('observers', [(), (4,)])
+def test_a_member_refuses_a_leader_that_lacks_a_committed_write(ours, observers, crashes):
+    ensemble = steps.patient([ours] * (3 + len(observers)), observers).start(leader=3)
+    witness = ensemble[3 + len(observers)]
+    lose_a_write(ensemble, witness, crashes)
+    assert_refuses(ensemble, witness)
+
+
+def test_without_syncs_a_member_follows_a_leader_that_lacks_a_committed_write(ours):
+    ensemble = steps.patient([ours] * 3, cfg={'forceSync': 'no'}).start(leader=3)
+    lose_a_write(ensemble, ensemble[3])
+    tree = same_tree(launch(ensemble, 3).settle())
+    assert '/new' in tree and '/lost' not in tree
+
+
+@pytest.mark.parametrize('content', ['', '9999999999999\n'])
+def test_a_record_that_does_not_describe_the_logs_is_ignored(ours, content):
+    ensemble = steps.patient([ours] * 3).start(leader=3)
+    lose_a_write(ensemble, ensemble[3])
+    (files_of(ensemble[3]) / 'paddock.committed').write_text(content)
+    assert '/new' in same_tree(launch(ensemble, 3).settle())
+    assert ("paddock.committed' is empty or invalid" in ensemble[3].log()) == (not content)
