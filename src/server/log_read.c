@@ -38,7 +38,8 @@ void zk_log_read_continue(zk_log_read_t *read, zk_store_t *store)
 
     apr_pool_create_unmanaged_ex(&scratch, zk_pool_abort, NULL);
     if (rv == APR_SUCCESS)
-        rv = zk_store_read_log(store, after, take_record, read, scratch, &report->note);
+        rv = zk_store_read_log(store, after, report->payloads_count == 0 ? &report->epoch_end : NULL, take_record, read,
+                               scratch, &report->note);
     apr_pool_destroy(scratch);
     zk_file_set_patience(patience);
     report->status = rv == APR_SUCCESS && read->bytes_left < 0 && !read->is_part ? ZK_E_TOO_LARGE : rv;

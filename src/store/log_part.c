@@ -19,6 +19,7 @@ typedef struct log_file_part {
     int64_t seen;  /* zxid of the highest record so far; -1: none */
     bool anchored; /* the learner's last record is in this log, or it has none of its epoch */
     bool ended;    /* the caller has ended the read */
+    int64_t *epoch_end;
     zk_log_end_t end;
     zk_snapshot_list_t snapshots;
     bool (*record)(void *baton, int64_t zxid, zk_str_t payload);
@@ -46,6 +47,9 @@ static bool take(log_file_part_t *part, const zk_txnlog_item_t *item, apr_pool_t
         part->anchored = item->zxid == part->after || is_epoch_start(part->after);
         return true;
     }
+    if (part->epoch_end != NULL && before > 0 && before <= part->after && item->zxid > part->after + 1 &&
+        zk_log_leads_on(&(zk_log_link_t){before, before, item->zxid, link.named, link.end}, &part->snapshots, scratch))
+        *part->epoch_end = before;
     part->anchored = part->anchored || is_epoch_start(part->after) || item->zxid == part->after + 1;
     if (!part->anchored || !zk_log_leads_on(&link, &part->snapshots, scratch))
         return false;
@@ -85,11 +89,11 @@ static apr_status_t read_file(zk_store_t *store, log_file_part_t *part, const zk
     return rv;
 }
 
-apr_status_t zk_store_read_log(zk_store_t *store, int64_t zxid,
+apr_status_t zk_store_read_log(zk_store_t *store, int64_t zxid, int64_t *epoch_end,
                                bool (*record)(void *baton, int64_t zxid, zk_str_t payload),
                                void *baton, apr_pool_t *scratch, zk_note_t *note)
 {
-    log_file_part_t part = {.after = zxid, .seen = -1, .record = record, .baton = baton};
+    log_file_part_t part = {.after = zxid, .seen = -1, .epoch_end = epoch_end, .record = record, .baton = baton};
     const zk_data_file_t *files;
     size_t count;
     size_t i;

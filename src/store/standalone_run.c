@@ -73,7 +73,7 @@ bool zk_standalone_run_has_writes(zk_store_t *store, int64_t last_zxid, apr_pool
     bool found = false;
 
     if (start >= 0 && start < last_zxid &&
-        (zk_store_read_log(store, start, find_write, &found, scratch, NULL) != APR_SUCCESS || found)) {
+        (zk_store_read_log(store, start, NULL, find_write, &found, scratch, NULL) != APR_SUCCESS || found)) {
         store->has_standalone_past = true;
         store->standalone_zxid = start;
         return true;

@@ -391,6 +391,18 @@ void zk_sync_log_read(zk_zab_t *zab, zk_peer_t *peer, const zk_zab_log_part_t *p
     i = part == NULL ? 0 : known_part(peer, part);
     if (i > 0)
         peer->logged = zk_common_point_of_record(peer->last_zxid, part->payloads[0], zab->arena);
+    if (peer->has_diverged) {
+        want_snap(zab, peer);
+        return;
+    }
+    /* The learner needs the end of the common history to see what the snapshot would discard. */
+    if (part != NULL && part->epoch_end > 0 && part->epoch_end < peer->last_zxid &&
+        zk_zxid_counter(peer->last_zxid) != 0 && !ZK_MUTATION(epoch_end_not_read)) {
+        peer->has_diverged = true;
+        peer->last_zxid = part->epoch_end;
+        zk_catch_up_read(zab, peer, peer->last_zxid - 1, outputs);
+        return;
+    }
     if (peer->prefers_log && i == 1 && count == 1) { /* that record may have filled the part */
         zk_catch_up_read(zab, peer, peer->last_zxid, outputs);
         return;

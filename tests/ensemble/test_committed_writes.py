@@ -56,6 +56,19 @@ def test_a_member_refuses_a_leader_that_lacks_a_committed_write(ours, observers,
     assert_refuses(ensemble, witness)
 
 
+@pytest.mark.parametrize('observers', [(), (4,)])
+def test_a_member_refuses_a_leader_that_has_the_common_history_only_in_its_logs(ours, observers):
+    cfg = {'snapCount': '200', 'autopurge.purgeInterval': '0'}
+    ensemble = steps.patient([ours] * (3 + len(observers)), observers, cfg).start(leader=3)
+    witness = ensemble[3 + len(observers)]
+    lose_a_write(ensemble, witness)
+    steps.create_many(ensemble[1], 1000)
+    for sid in 1, 2:
+        ensemble[sid].stop()
+    launch(ensemble, 1, 2).settle([1, 2])
+    assert_refuses(ensemble, witness)
+
+
 def test_without_syncs_a_member_follows_a_leader_that_lacks_a_committed_write(ours):
     ensemble = steps.patient([ours] * 3, cfg={'forceSync': 'no'}).start(leader=3)
     lose_a_write(ensemble, ensemble[3])

@@ -643,6 +643,18 @@ static void installed(sim_t *sim, sim_server_t *server, const sim_disk_op_t *op)
     reload(sim, server, true);
 }
 
+/* See zk_store_read_log. */
+static int64_t find_epoch_end(const sim_t *sim, const sim_disk_t *disk, int64_t zxid)
+{
+    size_t next = sim_disk_above(disk, zxid);
+
+    if (next == 0 || next >= disk->synced || disk->records[next].zxid == zxid + 1 ||
+        disk->records[next - 1].damaged || disk->records[next].damaged ||
+        !sim_begins_epoch(sim, disk->records[next].zxid))
+        return 0;
+    return disk->records[next - 1].zxid;
+}
+
 /* The records above ZXID that are durable, whole and without a gap. */
 static void log_read(sim_t *sim, sim_server_t *server, const sim_disk_op_t *op)
 {
@@ -650,7 +662,7 @@ static void log_read(sim_t *sim, sim_server_t *server, const sim_disk_op_t *op)
     size_t first = sim_disk_above(disk, op->zxid), count = 0, i;
     int64_t *zxids = zk_calloc(disk->count + 1, sizeof(*zxids));
     zk_blob_t **payloads = zk_calloc(disk->count + 1, sizeof(*payloads));
-    zk_zab_log_part_t part = {zxids, payloads, 0, true};
+    zk_zab_log_part_t part = {zxids, payloads, 0, true, find_epoch_end(sim, disk, op->zxid)};
     zk_event_t event = {.type = ZK_EVENT_LOG_READ, .log_read = {op->link, &part}};
     int64_t before = op->zxid;
     size_t count_max = op->is_part ? (size_t)1 << sim_between(&sim->disk_random, 0, 9) : SIZE_MAX;

@@ -145,6 +145,25 @@ static void committed_writes(sim_t *sim, int variant)
     meet(sim, lose_last_writes(sim, variant), variant);
 }
 
+/* The next leader has the end of the common history only in its log. */
+static void committed_writes_long_ago(sim_t *sim, int variant)
+{
+    sim_server_t *old = lose_last_writes(sim, variant);
+
+    story_commits(sim, 20);
+    story_all_off(sim);
+    for (sim_server_t *server = sim->servers; server < sim->servers + 3; server++)
+        if (server != old)
+            story_on(sim, server);
+    meet(sim, old, variant);
+}
+
+static void short_history(sim_config_t *config)
+{
+    long_memory(config);
+    config->history_count_max = 1;
+}
+
 static void standalone_writes(sim_t *sim, int variant)
 {
     sim_server_t *old = lose_last_writes(sim, variant);
@@ -494,6 +513,8 @@ const story_t sim_stories_histories[] = {
      "voteless_member_overwritten", long_memory, same_epoch_without_vote, 6},
     {"committed writes", "a server does not discard the writes whose commit it has seen", "commits_discarded",
      long_memory, committed_writes, 6},
+    {"committed writes, log", "a leader finds in its log where a learner's history has left its own",
+     "epoch_end_not_read", short_history, committed_writes_long_ago, 6},
     {"standalone writes", "a server does not discard the writes that it has acknowledged alone",
      "standalone_writes_overwritten", long_memory, standalone_writes, 6},
     {"same epoch, tree", "a server with another tree under the same zxid does not join", "trees_not_compared",

@@ -153,7 +153,7 @@ static void short_and_long_records_reach_the_log_unchanged_and_in_order(void)
     for (zxid = 1; zxid <= COUNT; zxid++)
         zk_disk_thread_append(thread, data_record(zxid));
     zk_disk_thread_stop(thread);
-    CU_ASSERT_EQUAL(zk_store_read_log(store, 1, is_next_data_record, &last, zk_test_pool(), &note),
+    CU_ASSERT_EQUAL(zk_store_read_log(store, 1, NULL, is_next_data_record, &last, zk_test_pool(), &note),
                     APR_SUCCESS);
     CU_ASSERT_EQUAL(last, COUNT);
 }

@@ -37,7 +37,7 @@ static int read_after(int64_t after)
     memset(&marks, 0, sizeof(marks));
     if (zk_store_read_range(fixture_store(), &range, &marks, &oldest, zk_test_pool(), NULL) != APR_SUCCESS)
         followed = -1;
-    if (zk_store_read_log(fixture_store(), after, count_record, &learned, zk_test_pool(), NULL) != APR_SUCCESS)
+    if (zk_store_read_log(fixture_store(), after, NULL, count_record, &learned, zk_test_pool(), NULL) != APR_SUCCESS)
         learned = -1;
     CU_ASSERT_EQUAL(followed, learned);
     return followed;

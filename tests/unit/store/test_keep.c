@@ -76,7 +76,7 @@ static void a_log_is_not_read_across_a_purged_part(void)
         fixture_write_snapshot(store, zxid, 1, zxid);
     purge();
     CU_ASSERT_EQUAL(
-        zk_store_read_log(store, 0x100000003, ignore_record, NULL, zk_test_pool(), NULL),
+        zk_store_read_log(store, 0x100000003, NULL, ignore_record, NULL, zk_test_pool(), NULL),
         ZK_E_NOT_FOUND);
     CU_ASSERT_STRING_EQUAL(fixture_log_names("log"), "log-100000001.superseded log.200000001");
     CU_ASSERT_STRING_EQUAL(

@@ -6,7 +6,7 @@
 static zk_note_t note;
 
 typedef struct seen {
-    int64_t first, last;
+    int64_t first, last, epoch_end;
     int count;
     int at_most;
 } seen_t;
@@ -28,7 +28,7 @@ static seen_t seen;
 static apr_status_t read_above(int64_t zxid)
 {
     seen = (seen_t){0};
-    return zk_store_read_log(fixture_store(), zxid, record, &seen, zk_test_pool(), &note);
+    return zk_store_read_log(fixture_store(), zxid, &seen.epoch_end, record, &seen, zk_test_pool(), &note);
 }
 
 static void logs_of_two_epochs(void)
@@ -58,6 +58,25 @@ static void reading_after_a_zxid_that_is_not_in_the_log_fails(void)
     CU_ASSERT_EQUAL(read_above(0x200000001), ZK_E_NOT_FOUND);
     CU_ASSERT_EQUAL(read_above(0x300000005), ZK_E_NOT_FOUND);
     CU_ASSERT_EQUAL(read_above(0x1), ZK_E_NOT_FOUND);
+}
+
+static int64_t epoch_end_before(int64_t zxid)
+{
+    (void)read_above(zxid - 1);
+    return seen.epoch_end;
+}
+
+static void the_end_of_the_epoch_before_a_missing_zxid_is_named(void)
+{
+    logs_of_two_epochs();
+    CU_ASSERT_EQUAL(epoch_end_before(0x10000000a), 0x100000009);
+    CU_ASSERT_EQUAL(epoch_end_before(0x100000020), 0x100000009);
+    CU_ASSERT_EQUAL(epoch_end_before(0x200000001), 0x100000009);
+    CU_ASSERT_EQUAL(epoch_end_before(0x100000009), 0);
+    CU_ASSERT_EQUAL(epoch_end_before(0x300000001), 0);
+    CU_ASSERT_EQUAL(epoch_end_before(0x300000009), 0);
+    CU_ASSERT_EQUAL(fixture_write_snapshot(fixture_store(), 0x100000030, 1, 0x100000030), APR_SUCCESS);
+    CU_ASSERT_EQUAL(epoch_end_before(0x100000020), 0);
 }
 
 static void reading_may_start_at_the_beginning_of_an_epoch(void)
@@ -103,7 +122,7 @@ static void the_caller_may_stop_the_reading(void)
     logs_of_two_epochs();
     seen = (seen_t){.at_most = 2};
     CU_ASSERT_EQUAL(
-        zk_store_read_log(fixture_store(), 0x100000001, record, &seen, zk_test_pool(), &note),
+        zk_store_read_log(fixture_store(), 0x100000001, NULL, record, &seen, zk_test_pool(), &note),
         APR_SUCCESS);
     CU_ASSERT_EQUAL(seen.last, 0x100000003);
     CU_ASSERT_EQUAL(read_above(0x100000003), APR_SUCCESS); /* from the place where that has ended */
@@ -153,6 +172,7 @@ static const zk_test_t tests[] = {
      all_later_records_are_read_in_order_across_files},
     {"reading after a zxid that is not in the log fails",
      reading_after_a_zxid_that_is_not_in_the_log_fails},
+    {"the end of the epoch before a missing zxid is named", the_end_of_the_epoch_before_a_missing_zxid_is_named},
     {"reading may start at the beginning of an epoch",
      reading_may_start_at_the_beginning_of_an_epoch},
     {"reading fails if the log begins later", reading_fails_if_the_log_begins_later},

@@ -444,7 +444,7 @@ static void step_log_read(int64_t sid, zk_zab_event_t *event)
     const cluster_txns_t *log = &cluster_servers[sid].log;
     int64_t zxids[1024];
     zk_blob_t *payloads[1024];
-    zk_zab_log_part_t part = {zxids, payloads, 0, false};
+    zk_zab_log_part_t part = {.zxids = zxids, .payloads = payloads};
     size_t i;
 
     for (i = 0; i < log->count && part.count < 1024; i++) {
