@@ -237,6 +237,13 @@ static bool is_disabled(const java_job_t *job, const char *key)
     return job->config != NULL && zk_tool_config_value(job->config, key) != NULL && !is_set(job, key);
 }
 
+static bool names_ensemble(const java_job_t *job)
+{
+    const zk_server_list_t *servers = job->config->server->servers;
+
+    return servers != NULL && servers->count > (is_disabled(job, "standaloneEnabled") ? 0 : 1);
+}
+
 static void check_ttls(java_job_t *job, const contents_t *contents, const char *data_dir)
 {
     uint32_t count = zk_map_str_count(&contents->ttls);
@@ -380,7 +387,7 @@ static void check_unfinished(java_job_t *job, const zk_store_t *store,
         say(job, ZK_TOOL_INVALID,
             "it would start with an old state: a leader's snapshot is not installed yet; start "
             "Paddock here once, and stop it when it serves");
-    if ((job->config == NULL || job->config->server->distributed) &&
+    if ((job->config == NULL || names_ensemble(job)) &&
         apr_stat(&info, apr_pstrcat(pool, zk_store_snapshot_dir(store), "/" ZK_STORE_NO_VOTE, NULL),
                  APR_FINFO_TYPE, pool) == APR_SUCCESS)
         say(job, ZK_TOOL_INVALID,
@@ -421,10 +428,7 @@ static void check_multiple_addresses(java_job_t *job)
 
 static void check_required_limit(java_job_t *job, const char *key, int ticks)
 {
-    const zk_server_list_t *servers = job->config->server->servers;
-
-    if (servers != NULL && servers->count > (is_disabled(job, "standaloneEnabled") ? 0 : 1) &&
-        zk_tool_config_value(job->config, key) == NULL)
+    if (names_ensemble(job) && zk_tool_config_value(job->config, key) == NULL)
         say(job, ZK_TOOL_INVALID, "it has no default for %s; set %s=%d", key, key, ticks);
 }
 

@@ -173,6 +173,8 @@ static void a_state_that_only_paddock_can_complete_is_reported_as_a_refusal(void
 
     zk_test_write(mark, "", 0);
     contains(check("3.8", join(dir, "data")).out, "REFUSAL: it would vote without the state");
+    contains(run_tool("", "check", "--for", "java", config_for(dir, MULTI), NULL).out, "it would vote without");
+    contains(run_tool("", "check", "--for", "java", config_for(dir, ""), NULL).out, "loses nothing");
     apr_file_remove(mark, zk_test_pool());
     apr_file_rename(join(dir, "data/version-2/snapshot.0"),
                     join(dir, "data/version-2/install-snapshot.0"), zk_test_pool());
