@@ -234,7 +234,8 @@ static bool holds_outstanding(zk_zab_t *zab, const zk_peer_t *peer)
 {
     int32_t place = zk_voters_place(&zab->voters, peer->sid);
 
-    return place >= 0 && !peer->is_observer && zab->lead.newleader[place] && peer->has_our_txn &&
+    return place >= 0 && !peer->is_observer && zab->lead.newleader[place] &&
+           (peer->has_our_txn || ZK_MUTATION(foreign_txn_is_ack)) &&
            peer->last_zxid > zk_zab_last_committed(zab) && zk_zxid_counter(peer->last_zxid) != 0 &&
            zk_zxid_epoch(peer->last_zxid) == zab->lead.epoch &&
            peer->last_zxid <= zab->lead.last_proposed;

@@ -173,6 +173,55 @@ static void standalone_writes(sim_t *sim, int variant)
     meet(sim, old, variant);
 }
 
+/* Give OLD the records of LEADER that it lacks, but the last one as that of another request. */
+static void log_foreign_txn(sim_server_t *old, const sim_server_t *leader)
+{
+    enum { CXID_OFFSET = 8 };
+    const sim_disk_t *source = &leader->disk;
+
+    for (size_t i = sim_disk_above(source, sim_disk_durable(&old->disk)); i < source->count; i++) {
+        zk_blob_t *blob = zk_blob_copy(source->records[i].blob->bytes, source->records[i].blob->size);
+
+        blob->bytes[CXID_OFFSET] ^= i + 1 == source->count;
+        sim_disk_append(&old->disk, source->records[i].zxid, blob);
+    }
+    old->disk.synced = old->disk.count;
+    old->disk.standalone_zxid = sim_disk_durable(&old->disk);
+}
+
+/* A proposal waits for a hung disk, and the other follower returns with its own transaction under that zxid. */
+static void foreign_acknowledgement(sim_t *sim, int variant)
+{
+    sim_server_t *leader = story_leader(sim, 3);
+    sim_server_t *old = story_follower(sim, variant % 2), *hung = story_follower(sim, 1 - variant % 2);
+    zk_blob_t *foreign;
+    int64_t zxid;
+
+    story_commits(sim, 20);
+    rest_with_znodes(sim, old);
+    story_off(sim, old);
+    sim_disk_hang(&hung->disk, sim->now_us + 250 * SIM_MS, 0);
+    story_hush(sim, false);
+    story_pass(sim, 50);
+    sim->has_two_histories = true;
+    log_foreign_txn(old, leader);
+    zxid = sim_disk_durable(&old->disk);
+    foreign = zk_blob_hold(sim_disk_find(&old->disk, zxid)->blob);
+    story_on(sim, old);
+    for (int ms = 0; ms < 150; ms++) {
+        const sim_record_t *record = sim_disk_find(&old->disk, zxid);
+
+        if (sim_server_delivered(leader) >= zxid && (record == NULL || record->blob == foreign))
+            sim_fail(sim, "server %" PRId64 " has committed a proposal that only it has", leader->sid);
+        story_pass(sim, 1);
+    }
+    zk_blob_release(foreign);
+    story_off(sim, old);
+    story_pass(sim, 500); /* until both others have all that OLD has acknowledged */
+    replace_disk(old);
+    story_on(sim, old);
+}
+
 /* Snapshots are frequent, so after a restart too little is in memory to compare the histories. */
 static void short_memory(sim_config_t *config)
 {
@@ -515,6 +564,8 @@ const story_t sim_stories_histories[] = {
      long_memory, committed_writes, 6},
     {"committed writes, log", "a leader finds in its log where a learner's history has left its own",
      "epoch_end_not_read", short_history, committed_writes_long_ago, 6},
+    {"foreign transaction", "another transaction under the zxid of a proposal is no acknowledgement",
+     "foreign_txn_is_ack", long_memory, foreign_acknowledgement, 6},
     {"standalone writes", "a server does not discard the writes that it has acknowledged alone",
      "standalone_writes_overwritten", long_memory, standalone_writes, 6},
     {"same epoch, tree", "a server with another tree under the same zxid does not join", "trees_not_compared",
