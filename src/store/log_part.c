@@ -32,6 +32,17 @@ static bool is_epoch_start(int64_t after)
     return (after & INT64_C(0xffffffff)) == 0;
 }
 
+/* Is it certain that the history has nothing between the two records of LINK?  ZooKeeper continues a log after a
+ * leader's snapshot, which leaves a gap.  A purge may have removed that snapshot, unless an older one remains. */
+static bool is_epoch_end(const zk_log_link_t *link, const zk_snapshot_list_t *snapshots, apr_pool_t *scratch)
+{
+    bool shows_gaps = link->named == link->after;
+
+    for (size_t i = 0; i < snapshots->count; i++)
+        shows_gaps |= snapshots->files[i].zxid <= link->after;
+    return shows_gaps && zk_log_leads_on(link, snapshots, scratch);
+}
+
 /* Add one record; false when the part is not usable. */
 static bool take(log_file_part_t *part, const zk_txnlog_item_t *item, apr_pool_t *scratch)
 {
@@ -48,7 +59,7 @@ static bool take(log_file_part_t *part, const zk_txnlog_item_t *item, apr_pool_t
         return true;
     }
     if (part->epoch_end != NULL && before > 0 && before <= part->after && item->zxid > part->after + 1 &&
-        zk_log_leads_on(&(zk_log_link_t){before, before, item->zxid, link.named, link.end}, &part->snapshots, scratch))
+        is_epoch_end(&(zk_log_link_t){before, before, item->zxid, link.named, link.end}, &part->snapshots, scratch))
         *part->epoch_end = before;
     part->anchored = part->anchored || is_epoch_start(part->after) || item->zxid == part->after + 1;
     if (!part->anchored || !zk_log_leads_on(&link, &part->snapshots, scratch))

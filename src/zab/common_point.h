@@ -63,7 +63,7 @@ typedef enum zk_sync_verdict {
     ZK_SYNC_REFUSE
 } zk_sync_verdict_t;
 
-/* Describe the history up to ZXID in POINTS, for a learner with FEATURES.  LOGGED is used if it is that point. */
+/* Describe the history up to ZXID in POINTS, for a learner with FEATURES.  LOGGED is its latest point, if known. */
 zk_str_t zk_common_points(const zk_zab_t *zab, int64_t zxid, const zk_point_t *logged, uint32_t features,
                           zk_points_t *points);
 

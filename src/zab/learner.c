@@ -192,7 +192,7 @@ static void begin_reload(zk_zab_t *zab, bool is_truncating, int64_t zxid, zk_zab
     ZK_ASSERT(!is_truncating || zxid < zk_zab_last_logged(zab));
     output->zxid = zxid;
     output->link = zab->learner.link;
-    if (zxid < zab->known_commit)
+    if (!is_truncating || zxid < zab->known_commit)
         zab->known_commit = 0;
     zab->is_reloading = true;
     zab->is_truncating = is_truncating;

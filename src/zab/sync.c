@@ -380,30 +380,34 @@ static size_t usable_part(const zk_zab_t *zab, const zk_peer_t *peer, const zk_z
     return before == zab->history.base || peer->prefers_log ? i : 0;
 }
 
+/* If the log lacks the learner's last transaction, it needs a snapshot.  Our latest transaction before that one is read
+ * first, because it shows the learner what the snapshot would discard. */
+static bool handle_divergence(zk_zab_t *zab, zk_peer_t *peer, const zk_zab_log_part_t *part, zk_zab_outputs_t *outputs)
+{
+    if (peer->common_zxid > 0) {
+        if (part->count > 0 && part->zxids[0] == peer->common_zxid)
+            peer->logged = zk_common_point_of_record(peer->common_zxid, part->payloads[0], zab->arena);
+        want_snap(zab, peer);
+    } else if (part->epoch_end > 0 && part->epoch_end < peer->last_zxid && zk_zxid_counter(peer->last_zxid) != 0 &&
+               !ZK_MUTATION(epoch_end_not_read)) {
+        peer->common_zxid = part->epoch_end;
+        zk_catch_up_read(zab, peer, peer->common_zxid - 1, outputs);
+    }
+    return peer->common_zxid > 0;
+}
+
 void zk_sync_log_read(zk_zab_t *zab, zk_peer_t *peer, const zk_zab_log_part_t *part,
                       zk_zab_outputs_t *outputs)
 {
     zk_points_t points;
     size_t count, i;
 
-    if (peer->stage != ZK_PEER_READING_LOG)
+    if (peer->stage != ZK_PEER_READING_LOG || (part != NULL && handle_divergence(zab, peer, part, outputs)))
         return;
     count = part == NULL ? 0 : usable_part(zab, peer, part);
     i = part == NULL ? 0 : known_part(peer, part);
     if (i > 0)
         peer->logged = zk_common_point_of_record(peer->last_zxid, part->payloads[0], zab->arena);
-    if (peer->has_diverged) {
-        want_snap(zab, peer);
-        return;
-    }
-    /* The learner needs the end of the common history to see what the snapshot would discard. */
-    if (part != NULL && part->epoch_end > 0 && part->epoch_end < peer->last_zxid &&
-        zk_zxid_counter(peer->last_zxid) != 0 && !ZK_MUTATION(epoch_end_not_read)) {
-        peer->has_diverged = true;
-        peer->last_zxid = part->epoch_end;
-        zk_catch_up_read(zab, peer, peer->last_zxid - 1, outputs);
-        return;
-    }
     if (peer->prefers_log && i == 1 && count == 1) { /* that record may have filled the part */
         zk_catch_up_read(zab, peer, peer->last_zxid, outputs);
         return;

@@ -420,7 +420,7 @@ bool zk_zab_deliver(zk_zab_t *zab, int64_t *zxid, zk_blob_t **payload, zk_zab_ou
         return false;
     }
     zk_zab_history_deliver(&zab->history, zxid, payload);
-    if (zab->is_serving && zab->protects_commits) /* otherwise uncommitted transactions are delivered too */
-        zab->known_commit = *zxid;
+    if (zab->is_serving) /* otherwise uncommitted transactions are delivered too */
+        zk_standing_note_commit(zab, *zxid);
     return true;
 }

@@ -79,6 +79,21 @@ static void the_end_of_the_epoch_before_a_missing_zxid_is_named(void)
     CU_ASSERT_EQUAL(epoch_end_before(0x100000020), 0);
 }
 
+static void a_gap_within_one_log_is_no_end_of_an_epoch_after_a_purge(void)
+{
+    zk_txnlog_t *log;
+    int64_t sync_ns;
+
+    CU_ASSERT_EQUAL_FATAL(zk_txnlog_open(&log, fixture_store(), zk_test_pool()), APR_SUCCESS);
+    CU_ASSERT_EQUAL(fixture_append(log, 0x100000001, 0x100000003), APR_SUCCESS);
+    CU_ASSERT_EQUAL(fixture_append(log, 0x300000001, 0x300000002), APR_SUCCESS);
+    CU_ASSERT_EQUAL(zk_txnlog_sync(log, &sync_ns, &note), APR_SUCCESS);
+    zk_txnlog_close(log);
+    CU_ASSERT_EQUAL(epoch_end_before(0x200000005), 0);
+    CU_ASSERT_EQUAL(fixture_write_snapshot(fixture_store(), 0x100000001, 1, 0x100000001), APR_SUCCESS);
+    CU_ASSERT_EQUAL(epoch_end_before(0x200000005), 0x100000003);
+}
+
 static void reading_may_start_at_the_beginning_of_an_epoch(void)
 {
     logs_of_two_epochs();
@@ -173,6 +188,8 @@ static const zk_test_t tests[] = {
     {"reading after a zxid that is not in the log fails",
      reading_after_a_zxid_that_is_not_in_the_log_fails},
     {"the end of the epoch before a missing zxid is named", the_end_of_the_epoch_before_a_missing_zxid_is_named},
+    {"a gap within one log is no end of an epoch after a purge",
+     a_gap_within_one_log_is_no_end_of_an_epoch_after_a_purge},
     {"reading may start at the beginning of an epoch",
      reading_may_start_at_the_beginning_of_an_epoch},
     {"reading fails if the log begins later", reading_fails_if_the_log_begins_later},
