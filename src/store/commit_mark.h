@@ -4,7 +4,7 @@
 
 #include "store/store.h"
 
-/* Record ZXID, which the log must have durably.  Returns false if that fails, or if the file is missing and the caller
+/* Record ZXID, after any sync of its log record.  Returns false if that fails, or if the file is missing and the caller
  * does not allow its creation. */
 bool zk_commit_mark_write(const zk_store_t *store, int64_t zxid, bool may_create, apr_pool_t *scratch);
 
