@@ -129,8 +129,11 @@ static apr_status_t read_data(last_member_t *survivor, zk_note_t *note)
     if (rv == APR_SUCCESS && (!may_vote || loaded.last_zxid <= 0 ||
                               loaded.last_zxid < zk_logged_zxid(zk_store_log_dir(survivor->store), pool)))
         rv = zk_note(note, ZK_E_CORRUPT, "its data is empty or incomplete");
-    if (rv == APR_SUCCESS)
+    if (rv == APR_SUCCESS) {
         rv = zk_epoch_read(&accepted, survivor->store, "acceptedEpoch", pool, note);
+        if (APR_STATUS_IS_ENOENT(rv)) /* a server also takes the epoch of its data then */
+            rv = APR_SUCCESS;
+    }
     if (rv != APR_SUCCESS)
         return zk_note_prefix(note, rv, "this member cannot continue alone until 'zktool recover' has restored it");
     survivor->last_zxid = loaded.last_zxid;

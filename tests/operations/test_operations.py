@@ -24,6 +24,7 @@ PLANS = {
     'late volumes': 'ensemble; settle; kill 1; write; stop 23; hide 23 both; start 1; start 23; write; stop 123; mount 23; '
                     'start 1; start 2; write; settle',
     'forced': 'ensemble; force 1 emptied; settle',
+    'forced after a repair': 'ensemble; settle; empty 123 both files; write; force 1 unchanged; settle',
     'all logs lost': 'ensemble split; settle; restart 123; write; stop 123; empty 123 log files; settle',
     'dataDir not mounted after a restore':
         'standalone split; settle; save 1; stop 1; recover 1 1; start 1; stop 1; hide 1 data; start 1; write; settle',
