@@ -8,9 +8,6 @@
 /* After a load: see zk_zab_load_past.  The transaction is not applied. */
 void zk_replica_load_past(zk_replica_t *replica, int64_t zxid, zk_str_t payload);
 
-/* See zk_zab_known_commit. */
-int64_t zk_replica_known_commit(const zk_replica_t *replica);
-
 struct zk_stored_state {
     int64_t accepted_epoch, current_epoch;
     bool may_vote; /* false: there is no usable state, so this server has no vote until a leader has sent it one */
@@ -18,7 +15,6 @@ struct zk_stored_state {
     int64_t damaged_zxid;       /* without a vote: the last zxid in its files, or ZK_HELD_UNKNOWN */
     bool has_standalone_writes; /* its history ends with writes that it acknowledged as a standalone server */
     bool syncs_log;             /* false: a power failure may undo committed transactions */
-    int64_t known_commit;       /* an earlier result of zk_replica_known_commit; 0: none */
     /* Access to the logs, as in zk_ancestry_source_t.  The function is required. */
     bool (*lacks_change)(const void *logs, zk_mark_t change, bool *is_logged);
     const void *logs;

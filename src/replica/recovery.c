@@ -274,12 +274,7 @@ void zk_recovery_take_stored(zk_replica_t *replica, const zk_stored_state_t *sto
     if (stored->has_standalone_writes)
         zk_zab_protect_standalone_writes(replica->zab);
     if (stored->syncs_log)
-        zk_zab_protect_commits(replica->zab, stored->known_commit);
-}
-
-int64_t zk_replica_known_commit(const zk_replica_t *replica)
-{
-    return zk_zab_known_commit(replica->zab);
+        zk_zab_protect_commits(replica->zab);
 }
 
 bool zk_replica_load_txn(zk_replica_t *replica, const zk_txn_decoded_t *txn, zk_str_t payload)

@@ -5,7 +5,6 @@
 #include "base/log.h"
 #include "server/past_logs.h"
 #include "server/server_internal.h"
-#include "store/commit_mark.h"
 #include "store/datadir.h"
 #include "store/held.h"
 #include "store/standalone_run.h"
@@ -41,7 +40,6 @@ apr_status_t zk_server_load_epochs(zk_server_t *server, int64_t last_zxid, zk_st
     apr_pool_create_ex(&scratch, server->pool, zk_pool_abort, NULL);
     *stored = (zk_stored_state_t){.may_vote = true, .lacks_change = zk_past_logs_lack_change, .logs = server->store};
     stored->syncs_log = server->config->force_sync;
-    stored->known_commit = zk_commit_mark_read(server->store, scratch);
     zk_past_logs_load(server->store, server->replica, scratch);
     rv = zk_store_update_vote(server->store, last_zxid, scratch, note);
     if (rv == APR_SUCCESS)

@@ -31,7 +31,6 @@
 #define ZK_STORE_LOCK_NAME "paddock.lock"
 #define ZK_STORE_OWNER_NAME "paddock.owner"
 #define ZK_STORE_LOGGED "paddock.zxid"
-#define ZK_STORE_COMMITTED "paddock.committed"
 #define ZK_STORE_TAIL_IN_DOUBT "paddock.unsynced"
 #define ZK_STORE_NO_VOTE "paddock.novote"
 /* For a standalone server with that file; the argument is its directory. */

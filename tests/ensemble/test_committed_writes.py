@@ -1,4 +1,4 @@
-"""Tests that a member keeps the writes whose commit it has seen, after the other members have lost them."""
+"""Tests a member that has committed writes which the other members have lost."""
 
 import shutil
 from pathlib import Path
@@ -9,11 +9,8 @@ from ensemble import steps
 from ensemble.steps import create, files_of, launch, stat_of
 from harness.client import Client
 from harness.trees import same_tree
-from harness.waiting import wait_for
 
-
-def marked_commit(member):
-    return int((files_of(member) / 'paddock.committed').read_text())
+pytestmark = pytest.mark.builds('native', 'address', 'thread')  # wine cannot kill a single server
 
 
 def stop_and_copy(ensemble):
@@ -22,17 +19,17 @@ def stop_and_copy(ensemble):
 
 
 def roll_back(ensemble, copy):
-    """Restarts servers 1 and 2 alone, with the data in COPY."""
-    for sid in 3, 2, 1:
-        ensemble[sid].stop()
+    """Restarts servers 1 and 2 with the data in COPY. The other members must be paused or stopped."""
+    for sid in 2, 1:
+        ensemble[sid].kill()
     for sid in 1, 2:
         shutil.rmtree(files_of(ensemble[sid]))
         shutil.copytree(copy, files_of(ensemble[sid]))
     create(launch(ensemble, 1, 2).settle([1, 2])[1], '/new')
 
 
-def lose_a_write(ensemble, witness, crashes=False):
-    """Leaves /lost only on the stopped WITNESS, and restarts servers 1 and 2 with older data.
+def lose_a_write(ensemble, witness):
+    """Leaves /lost only on the paused WITNESS, and restarts servers 1 and 2 with older data.
 
     The session of that write is in the older data too."""
     with Client(witness) as client:
@@ -40,57 +37,59 @@ def lose_a_write(ensemble, witness, crashes=False):
         steps.wait_until_logged(ensemble[1], '/old')
         copy = stop_and_copy(ensemble)
         client.create('/lost')
-        zxid = client.exists('/lost').czxid
     steps.wait_until_logged(witness, '/lost')
-    if crashes:
-        wait_for(lambda: marked_commit(witness) >= zxid, 'the record of the commit', ignore=(OSError, ValueError))
-        witness.kill()
-    witness.stop()
+    witness.pause()
+    if witness.observer:
+        ensemble[3].kill()
     roll_back(ensemble, copy)
 
 
 def assert_refuses(ensemble, witness):
-    offset = witness.log_size()
-    witness.launch().wait_for_log('To keep this data', offset)
+    witness.resume()
+    witness.wait_for_log('refuses to follow')
     assert witness.role() is None
     steps.wait_until_logged(witness, '/lost')
     assert stat_of(ensemble.settle([1, 2])[1], '/new')
 
 
-@pytest.mark.parametrize('crashes', [False, True])
 @pytest.mark.parametrize('observers', [(), (4,)])
-def test_a_member_refuses_a_leader_that_lacks_a_committed_write(ours, observers, crashes):
+def test_a_running_member_refuses_a_leader_that_lacks_a_committed_write(ours, observers):
     ensemble = steps.patient([ours] * (3 + len(observers)), observers).start(leader=3)
     witness = ensemble[3 + len(observers)]
-    lose_a_write(ensemble, witness, crashes)
+    lose_a_write(ensemble, witness)
     assert_refuses(ensemble, witness)
 
 
-@pytest.mark.parametrize('observers', [(), (4,)])
-def test_a_member_refuses_a_leader_that_has_the_common_history_only_in_its_logs(ours, observers):
-    cfg = {'snapCount': '200', 'autopurge.purgeInterval': '0'}
-    ensemble = steps.patient([ours] * (3 + len(observers)), observers, cfg).start(leader=3)
-    witness = ensemble[3 + len(observers)]
-    lose_a_write(ensemble, witness)
+def forget_the_common_history(ensemble):
+    """Leaves it only in the logs of servers 1 and 2."""
     steps.create_many(ensemble[1], 1000)
     for sid in 1, 2:
         ensemble[sid].stop()
     launch(ensemble, 1, 2).settle([1, 2])
-    assert_refuses(ensemble, witness)
 
 
-def test_a_member_protects_the_writes_that_it_has_received_when_it_joined(ours):
+SHORT_MEMORY = {'snapCount': '200', 'autopurge.purgeInterval': '0'}
+
+
+def test_a_running_member_refuses_a_leader_that_has_the_common_history_only_in_its_logs(ours):
+    ensemble = steps.patient([ours] * 3, cfg=SHORT_MEMORY).start(leader=3)
+    lose_a_write(ensemble, ensemble[3])
+    forget_the_common_history(ensemble)
+    assert_refuses(ensemble, ensemble[3])
+
+
+def test_a_running_member_protects_the_writes_that_it_has_received_when_it_joined(ours):
     ensemble = steps.patient([ours] * 3).start(leader=2)
     create(ensemble[1], '/old')
     copy = stop_and_copy(ensemble)
     launch(ensemble, 1).settle()[3].stop()
     create(ensemble.settle([1, 2])[1], '/lost')
-    launch(ensemble, 3).settle()
+    launch(ensemble, 3).settle()[3].pause()
     roll_back(ensemble, copy)
     assert_refuses(ensemble, ensemble[3])
 
 
-def test_a_member_refuses_a_leader_that_has_the_common_history_only_in_a_snapshot(ours):
+def test_a_running_member_refuses_a_leader_that_has_the_common_history_only_in_a_snapshot(ours):
     ensemble = steps.patient([ours] * 3).start(leader=3)
     create(ensemble[1], '/old')
     ensemble[1].stop()
@@ -98,32 +97,26 @@ def test_a_member_refuses_a_leader_that_has_the_common_history_only_in_a_snapsho
     launch(ensemble, 1).settle()
     copy = stop_and_copy(ensemble)
     create(ensemble[3], '/lost')
+    ensemble[3].pause()
     roll_back(ensemble, copy)
     assert_refuses(ensemble, ensemble[3])
 
 
-def test_a_running_member_replaces_its_deleted_record(ours):
-    def has_record():
-        create(ensemble[1])
-        return (files_of(ensemble[1]) / 'paddock.committed').exists()
-
-    ensemble = steps.patient([ours] * 3).start()
-    wait_for(has_record, 'a record')
-    (files_of(ensemble[1]) / 'paddock.committed').unlink()
-    wait_for(has_record, 'another record')
-
-
-def test_without_syncs_a_member_follows_a_leader_that_lacks_a_committed_write(ours):
+def test_without_syncs_a_running_member_follows_a_leader_that_lacks_a_committed_write(ours):
     ensemble = steps.patient([ours] * 3, cfg={'forceSync': 'no'}).start(leader=3)
     lose_a_write(ensemble, ensemble[3])
-    tree = same_tree(launch(ensemble, 3).settle())
+    ensemble[3].resume()
+    tree = same_tree(ensemble.settle())
     assert '/new' in tree and '/lost' not in tree
 
 
-@pytest.mark.parametrize('content', ['', '9999999999999\n'])
-def test_a_record_that_does_not_describe_the_logs_is_ignored(ours, content):
+def test_a_restarted_member_gives_up_later_writes(ours):
     ensemble = steps.patient([ours] * 3).start(leader=3)
-    lose_a_write(ensemble, ensemble[3])
-    (files_of(ensemble[3]) / 'paddock.committed').write_text(content)
-    assert '/new' in same_tree(launch(ensemble, 3).settle())
-    assert ("paddock.committed' is empty or invalid" in ensemble[3].log()) == (not content)
+    member = ensemble[3]
+    lose_a_write(ensemble, member)
+    member.kill()
+    old_marker = files_of(member) / 'paddock.committed'
+    old_marker.write_text('%019d\n' % (1 << 32 | 3))
+    tree = same_tree(launch(ensemble, 3).settle())
+    assert '/new' in tree and '/lost' not in tree
+    assert not old_marker.exists()

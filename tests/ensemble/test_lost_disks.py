@@ -120,11 +120,6 @@ def test_the_advice_on_damaged_files_with_later_writes_ends_the_wait(ensemble, r
     assert '/old' in tree and ('/n99' in tree) == repairs
 
 
-def forget_commits(member):
-    """Makes the data of MEMBER look like that of ZooKeeper or of an earlier release."""
-    (files_of(member) / 'paddock.committed').unlink()
-
-
 def test_an_observer_warns_when_it_discards_writes_that_the_voters_have_lost(build, ours):
     ensemble = steps.patient([ours] * 4, observers=[4]).start(leader=3)
     create(ensemble[1], '/old')
@@ -137,7 +132,6 @@ def test_an_observer_warns_when_it_discards_writes_that_the_voters_have_lost(bui
     for sid in (2, 3):
         shutil.rmtree(files_of(ensemble[sid]))
     assert 'Using ' + ensemble[4].data_dir in run(build.tool, 'recover', *(m.data_dir for m in ensemble)).stdout
-    forget_commits(ensemble[4])
     assert 'This observer discards' in ensemble.start()[4].log()
 
 
@@ -156,7 +150,6 @@ def return_a_volume_late(ensemble, before_hiding=lambda: None):
     stop(ensemble, 2)
     shutil.rmtree(files_of(ensemble[2]))
     volumes[2].rename(files_of(ensemble[2]))
-    forget_commits(ensemble[2])
     assert '/hidden' not in same_tree(launch(ensemble, 2).settle())
 
 

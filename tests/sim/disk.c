@@ -388,7 +388,7 @@ void sim_disk_empty(sim_disk_t *disk)
 {
     sim_disk_put_aside(disk);
     disk->accepted_epoch = disk->current_epoch = 0;
-    disk->restored_epoch = disk->refused_epoch = disk->standalone_zxid = disk->known_commit = 0;
+    disk->restored_epoch = disk->refused_epoch = disk->standalone_zxid = 0;
     disk->has_epochs = false;
     disk->lost = disk->has_no_vote = false; /* the new disk has no record of it */
     disk->emptied = true;

@@ -235,7 +235,6 @@ void sim_ensemble_join(sim_t *sim, sim_server_t *server, sim_recovery_t recovery
     stored.damaged_zxid = server->disk.lost ? server->disk.lost_zxid : 0;
     stored.has_standalone_writes = server->delivered > 0 && server->delivered == server->disk.standalone_zxid;
     stored.syncs_log = true;
-    stored.known_commit = server->disk.known_commit;
     zk_replica_join(server->replica, &stored, sim_clock_wall_ms(&server->clock, sim->now_us),
                     sim_clock_mono_ms(&server->clock, sim->now_us), &server->actions);
     sim_server_carry_out(sim, server);

@@ -11,7 +11,6 @@
 
 #include "base/log.h"
 #include "base/mutation.h"
-#include "replica/load_past.h"
 #include "sim/ensemble.h"
 #include "sim/follow.h"
 #include "sim/keeper.h"
@@ -498,15 +497,6 @@ static void more(sim_t *sim, void *object, uint64_t life, uint64_t b)
     sim_server_step(sim, server, &event);
 }
 
-/* The real mark can be older, which protects less but causes no additional refusals. */
-static void mark_commit(sim_server_t *server)
-{
-    int64_t zxid = zk_replica_known_commit(server->replica);
-
-    if (zxid <= sim_disk_durable(&server->disk))
-        server->disk.known_commit = zxid;
-}
-
 void sim_server_carry_out(sim_t *sim, sim_server_t *server)
 {
     uint64_t life = server->life;
@@ -522,7 +512,6 @@ void sim_server_carry_out(sim_t *sim, sim_server_t *server)
             return;
     }
     zk_actions_clear(&server->actions);
-    mark_commit(server);
 }
 
 void sim_server_step(sim_t *sim, sim_server_t *server, zk_event_t *event)

@@ -110,9 +110,9 @@ static void same_epoch_without_vote(sim_t *sim, int variant)
     meet(sim, old, variant);
 }
 
-/* Two servers go back within an epoch, and start without the third, which is returned.  Its log alone does not show
- * that its later writes are more than uncommitted proposals. */
-static sim_server_t *lose_last_writes(sim_t *sim, int variant)
+/* Two servers go back within an epoch, and start without the third, which is returned.  It is cut off if it KEEPS_RUNNING,
+ * and otherwise stopped.  Its log does not show that its later writes are more than uncommitted proposals. */
+static sim_server_t *lose_last_writes(sim_t *sim, int variant, bool keeps_running)
 {
     sim_server_t *old = &sim->servers[variant % 3];
     int64_t common;
@@ -124,7 +124,12 @@ static sim_server_t *lose_last_writes(sim_t *sim, int variant)
     story_hush(sim, false);
     story_commits(sim, 40);
     rest_with_znodes(sim, old);
-    story_all_off(sim);
+    story_cut(sim, old, keeps_running);
+    for (sim_server_t *server = sim->servers; server < sim->servers + 3; server++)
+        if (server != old || !keeps_running)
+            story_off(sim, server);
+    while (!sim->failed && sim_server_serves(sim, old))
+        story_pass(sim, 100);
     story_hush(sim, false);
     story_new_history(sim);
     sim->has_two_histories = true;
@@ -135,27 +140,39 @@ static sim_server_t *lose_last_writes(sim_t *sim, int variant)
             sim_disk_truncate(&server->disk, common);
             story_on(sim, server);
         }
-    if (variant >= 3)
-        lose_vote(old);
+    story_leader(sim, 2);
     return old;
 }
 
 static void committed_writes(sim_t *sim, int variant)
 {
-    meet(sim, lose_last_writes(sim, variant), variant);
+    sim_server_t *old = lose_last_writes(sim, variant, true);
+
+    story_cut(sim, old, false);
+    meet(sim, old, variant);
 }
 
 /* The next leader has the end of the common history only in its log. */
 static void committed_writes_long_ago(sim_t *sim, int variant)
 {
-    sim_server_t *old = lose_last_writes(sim, variant);
+    sim_server_t *old = lose_last_writes(sim, variant, true);
 
     story_commits(sim, 20);
-    story_all_off(sim);
     for (sim_server_t *server = sim->servers; server < sim->servers + 3; server++)
-        if (server != old)
+        if (server != old) {
+            story_off(sim, server);
             story_on(sim, server);
+        }
+    story_leader(sim, 2);
+    story_cut(sim, old, false);
     meet(sim, old, variant);
+}
+
+static void newest_copy(sim_t *sim, int variant)
+{
+    story_on(sim, lose_last_writes(sim, variant, false));
+    story_leader(sim, 3);
+    story_commits(sim, 5);
 }
 
 static void short_history(sim_config_t *config)
@@ -166,9 +183,10 @@ static void short_history(sim_config_t *config)
 
 static void standalone_writes(sim_t *sim, int variant)
 {
-    sim_server_t *old = lose_last_writes(sim, variant);
+    sim_server_t *old = lose_last_writes(sim, variant, false);
 
-    old->disk.known_commit = 0;
+    if (variant >= 3)
+        lose_vote(old);
     old->disk.standalone_zxid = sim_disk_durable(&old->disk);
     meet(sim, old, variant);
 }
@@ -560,8 +578,10 @@ const story_t sim_stories_histories[] = {
      "histories_not_compared", long_memory, same_epoch, 12},
     {"same epoch, no vote", "another history does not replace the data of a server without a vote",
      "voteless_member_overwritten", long_memory, same_epoch_without_vote, 6},
-    {"committed writes", "a server does not discard the writes whose commit it has seen", "commits_discarded",
+    {"committed writes", "a running server does not discard the writes whose commit it has seen", "commits_discarded",
      long_memory, committed_writes, 6},
+    {"newest copy", "a server that starts with later writes than a restored majority joins", NULL, long_memory,
+     newest_copy, 3},
     {"committed writes, log", "a leader finds in its log where a learner's history has left its own",
      "epoch_end_not_read", short_history, committed_writes_long_ago, 6},
     {"foreign transaction", "another transaction under the zxid of a proposal is no acknowledgement",
