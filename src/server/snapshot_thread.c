@@ -48,7 +48,7 @@ typedef struct snapshot_job {
     zk_blob_t *chunk;
     bool is_received; /* JOB_BEGIN */
     bool is_backup;   /* JOB_BEGIN */
-    bool is_thorough; /* JOB_PURGE */
+    bool is_scheduled; /* JOB_PURGE */
     int64_t size;     /* JOB_BEGIN, JOB_LOOK: bytes of that snapshot, or of the next one */
     bool may_purge;   /* JOB_LOOK */
     bool is_extra;    /* JOB_END */
@@ -304,11 +304,9 @@ static void attempt_purge(zk_snapshot_thread_t *thread, zk_purge_t kind)
 
 static void do_purge(zk_snapshot_thread_t *thread, zk_purge_t kind)
 {
-    if (kind != ZK_PURGE_LIGHT)
-        zk_info("Purge task started.");
+    zk_info("Purge task started.");
     attempt_purge(thread, kind);
-    if (kind != ZK_PURGE_LIGHT)
-        zk_info("Purge task completed.");
+    zk_info("Purge task completed.");
 }
 
 /* ---- free disk space ---- */
@@ -350,7 +348,7 @@ static void look_and_warn(zk_snapshot_thread_t *thread, zk_space_t *space, const
     if (!zk_space_is_news(space, plat_monotonic_ms(), need_bytes(thread, space, job)))
         return;
     if (job->may_purge) {
-        do_purge(thread, ZK_PURGE_LIGHT);
+        attempt_purge(thread, ZK_PURGE_LIGHT);
         look(space, dir);
         if (zk_space_level(space, need_bytes(thread, space, job)) == ZK_SPACE_OK)
             return;
@@ -477,7 +475,7 @@ static void run(void *baton)
             do_abort(thread);
             break;
         case JOB_PURGE:
-            do_purge(thread, job->is_thorough ? ZK_PURGE_THOROUGH : ZK_PURGE_LIGHT);
+            (job->is_scheduled ? do_purge : attempt_purge)(thread, ZK_PURGE_LIGHT);
             break;
         case JOB_LOOK:
             do_look(thread, job);
@@ -585,9 +583,9 @@ void zk_snapshot_thread_abort(zk_snapshot_thread_t *thread)
     put_job(thread, (snapshot_job_t){.kind = JOB_ABORT});
 }
 
-void zk_snapshot_thread_purge(zk_snapshot_thread_t *thread, bool is_thorough)
+void zk_snapshot_thread_purge(zk_snapshot_thread_t *thread, bool is_scheduled)
 {
-    put_job(thread, (snapshot_job_t){.kind = JOB_PURGE, .is_thorough = is_thorough});
+    put_job(thread, (snapshot_job_t){.kind = JOB_PURGE, .is_scheduled = is_scheduled});
 }
 
 void zk_snapshot_thread_look(zk_snapshot_thread_t *thread, int64_t size, bool may_purge)

@@ -1,7 +1,7 @@
 /* aside.c -- renames data files that must not be loaded again, instead of deleting them at once.
  *
  * There are three reasons.  A leader has replaced or truncated our data, which may have been another
- * history (ZOOKEEPER-2846): `superseded`, removed by the next purge.  Or the data does not load:
+ * history (ZOOKEEPER-2846): `superseded`, kept for a while (purge.c).  Or the data does not load:
  * `damaged`, kept for an operator to examine, and for restore.c.  Or damaged files were restored in
  * place of these: `replaced`.  Upstream and we read every name that begins with `log.` or
  * `snapshot.`, whatever follows, so the first dot is replaced too: log.5 becomes log-5.superseded.
@@ -30,6 +30,7 @@
 
 #include "base/file.h"
 #include "base/log.h"
+#include "store/log_copy.h"
 #include "store/logged.h"
 #include "store/needed.h"
 
@@ -45,35 +46,44 @@ static apr_status_t keep_older(const zk_store_t *store, const char *path, apr_po
     return to == path ? APR_SUCCESS : zk_disk_replace(path, to, store->faults);
 }
 
+static const char *path_aside(const char *dir, const zk_data_file_t *file, const char *suffix, apr_pool_t *pool)
+{
+    char *name = apr_pstrcat(pool, file->name, suffix, NULL);
+
+    *strchr(name, '.') = '-';
+    return apr_pstrcat(pool, dir, "/", name, NULL);
+}
+
 static apr_status_t put_aside(const zk_store_t *store, const char *dir, const zk_data_file_t *file,
                               const char *suffix, apr_pool_t *scratch, zk_note_t *note)
 {
-    char *name = apr_pstrcat(scratch, file->name, suffix, NULL);
-    const char *to;
+    const char *to = path_aside(dir, file, suffix, scratch);
     apr_status_t rv;
 
-    *strchr(name, '.') = '-';
-    to = apr_pstrcat(scratch, dir, "/", name, NULL);
     rv = strcmp(suffix, ZK_STORE_SUPERSEDED) == 0 ? APR_SUCCESS : keep_older(store, to, scratch);
     if (rv == APR_SUCCESS)
         rv = zk_disk_replace(file->path, to, store->faults);
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot rename '%s' to '%s'", file->path, to);
-    zk_info("Put aside: %s is now %s", file->path, name);
+    zk_info("Put aside: %s is now %s", file->path, to + strlen(dir) + 1);
     return APR_SUCCESS;
 }
 
 apr_status_t zk_store_put_log_aside(const zk_store_t *store, const zk_data_file_t *log, apr_pool_t *scratch,
                                     zk_note_t *note)
 {
-    return put_aside(store, store->log_dir, log, ZK_STORE_SUPERSEDED, scratch, note);
+    apr_status_t rv = put_aside(store, store->log_dir, log, ZK_STORE_SUPERSEDED, scratch, note);
+
+    if (rv == APR_SUCCESS)
+        zk_log_report_given_up(store, path_aside(store->log_dir, log, ZK_STORE_SUPERSEDED, scratch), scratch);
+    return rv;
 }
 
 void zk_store_supersede_log(const zk_store_t *store, const zk_data_file_t *log, apr_pool_t *scratch)
 {
     zk_note_t note;
 
-    if (zk_store_put_log_aside(store, log, scratch, &note) != APR_SUCCESS)
+    if (put_aside(store, store->log_dir, log, ZK_STORE_SUPERSEDED, scratch, &note) != APR_SUCCESS)
         zk_warn("Remove the truncated log before the next start: %s", note.text);
     (void)zk_disk_sync_dir(store->log_dir, store->faults);
 }

@@ -141,7 +141,7 @@ apr_status_t zk_store_find_lost_logs(zk_store_t *store, apr_pool_t *scratch, zk_
 /* Replace the deleted lock file of the snapshot directory or the separate log directory; it is held by POOL. */
 apr_status_t zk_store_lock_again(const zk_store_t *store, bool is_log_dir, apr_pool_t *pool);
 
-/* Rename LOG to *.superseded.  The caller syncs the directory. */
+/* Rename LOG, whose transactions the leader lacks, to *.superseded, and log that.  The caller syncs the directory. */
 apr_status_t zk_store_put_log_aside(const zk_store_t *store, const zk_data_file_t *log, apr_pool_t *scratch,
                                     zk_note_t *note);
 

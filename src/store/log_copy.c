@@ -1,6 +1,7 @@
 /* log_copy.c -- copies the content of a log before the log is truncated. */
 #include "store/log_copy.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 #include <apr_strings.h>
@@ -42,6 +43,23 @@ apr_status_t zk_log_copy_whole(const zk_store_t *store, const char *path, apr_fi
     return rv == APR_SUCCESS ? zk_disk_sync(to, store->faults) : rv;
 }
 
+void zk_log_report_given_up(const zk_store_t *store, const char *path, apr_pool_t *scratch)
+{
+    zk_txnlog_reader_t *reader;
+    zk_txnlog_item_t item;
+    int64_t count = 0;
+
+    if (zk_txnlog_reader_open(&reader, path, store->options.record_bytes_max, scratch, NULL) != APR_SUCCESS)
+        return;
+    while (zk_txnlog_next(reader, &item, NULL) == APR_SUCCESS && item.find == ZK_TXNLOG_RECORD)
+        count++;
+    zk_txnlog_reader_close(reader);
+    if (count > 0)
+        zk_warn("This server gives up %" PRId64 " transaction%s that the leader lacks, kept in '%s' until the snapshot "
+                "before that file is purged. This is normal after a crash. If a majority has started on older data, see "
+                "\"Disaster recovery\" in the manual", count, count == 1 ? "" : "s", path);
+}
+
 void zk_log_copy_end(const zk_store_t *store, const char *path, int64_t offset, int64_t zxid, apr_pool_t *scratch)
 {
     uint8_t header[ZK_TXNLOG_HEADER_BYTES] = {0};
@@ -57,12 +75,15 @@ void zk_log_copy_end(const zk_store_t *store, const char *path, int64_t offset, 
         rv = zk_disk_write(file, header, sizeof(header), store->faults);
         if (rv == APR_SUCCESS)
             rv = copy_bytes(store, path, offset, file, sizeof(header), scratch);
+        if (rv == APR_SUCCESS)
+            rv = zk_disk_sync(file, store->faults);
         apr_file_close(file);
         if (rv != APR_SUCCESS)
             (void)apr_file_remove(saved, scratch);
     }
     if (rv == APR_SUCCESS) {
-        zk_info("The truncated transactions of '%s' remain in '%s' until the next restart or purge", path, saved);
+        (void)zk_disk_sync_dir(store->log_dir, store->faults);
+        zk_log_report_given_up(store, saved, scratch);
     } else {
         zk_note(&note, rv, "cannot write '%s'", saved);
         zk_warn("The truncated transactions of '%s' are not kept: %s", path, note.text);

@@ -9,7 +9,8 @@
  * Extra snapshots (extra.c) do not count, unless the disk gets full: they are kept while they are
  * among the newest, and the logs are kept as if they were not there.
  *
- * Files superseded by a leader's history are removed as soon as there is a good snapshot.
+ * Superseded files may be the only copy of writes that a member has given up.  The end of a truncated log is removed with
+ * the snapshot before it, which is needed to load it.  Files that a snapshot has replaced are removed with that snapshot.
  *
  * A server purges after each of its snapshots.  So that it does not read all of them each time, it
  * remembers which ones it has verified.
@@ -44,7 +45,7 @@ typedef struct purge {
     void *baton;
     bool for_show;          /* remove nothing */
     bool is_quick;          /* accept a snapshot that looks complete as good */
-    bool spares_aside;      /* keep files superseded by a leader's history */
+    bool drops_superseded;  /* remove superseded files at once */
     bool counts_extra;      /* count extra snapshots like regular ones */
     bool spares_logs;       /* remove only snapshots */
     int64_t kept_zxid;      /* files up to this one are kept; -1: none */
@@ -153,8 +154,8 @@ static int64_t zxid_of_superseded(const char *name)
     return dash == NULL ? -1 : (int64_t)apr_strtoi64(dash + 1, NULL, 16);
 }
 
-/* Remove files superseded by a leader's history. */
-static apr_status_t remove_superseded(const purge_t *purge, const char *dir)
+/* Remove the superseded snapshots, and the superseded logs that begin at OLDEST or before. */
+static apr_status_t remove_superseded(const purge_t *purge, const char *dir, int64_t oldest)
 {
     static const char suffix[] = ZK_STORE_SUPERSEDED;
     const char *const *names;
@@ -169,7 +170,7 @@ static apr_status_t remove_superseded(const purge_t *purge, const char *dir)
             continue;
         if (strncmp(*names, "log-", 4) != 0 && strncmp(*names, "snapshot-", 9) != 0)
             continue;
-        if (zxid_of_superseded(*names) <= purge->kept_zxid)
+        if (zxid_of_superseded(*names) <= purge->kept_zxid || (**names == 'l' && zxid_of_superseded(*names) > oldest))
             continue;
         path = apr_pstrcat(purge->scratch, dir, "/", *names, NULL);
         if (apr_stat(&info, path, APR_FINFO_MTIME, purge->scratch) != APR_SUCCESS)
@@ -294,15 +295,19 @@ static apr_status_t run_purge(const purge_t *purge, const char *snapshot_dir, co
                        retain_count < RETAIN_COUNT_MIN ? RETAIN_COUNT_MIN : retain_count);
     if (reach.oldest < 0)
         return APR_SUCCESS;
-    rv = purge->spares_aside ? APR_SUCCESS : remove_superseded(purge, snapshot_dir);
-    if (rv == APR_SUCCESS && !purge->spares_aside && strcmp(snapshot_dir, log_dir) != 0)
-        rv = remove_superseded(purge, log_dir);
+    oldest = reach.oldest < purge->protected_zxid ? reach.oldest : purge->protected_zxid;
+    if (purge->drops_superseded || snapshots[0].zxid < oldest) {
+        int64_t limit = purge->drops_superseded ? INT64_MAX : oldest;
+
+        rv = remove_superseded(purge, snapshot_dir, limit);
+        if (rv == APR_SUCCESS && strcmp(snapshot_dir, log_dir) != 0)
+            rv = remove_superseded(purge, log_dir, limit);
+    }
     if (rv != APR_SUCCESS)
         return rv;
     keep = purge->spares_logs ? 0 : log_after(logs, logs_count, reach.oldest);
     if (purge->learner_zxid > 0 && log_after(logs, logs_count, purge->learner_zxid) < keep)
         keep = log_after(logs, logs_count, purge->learner_zxid);
-    oldest = reach.oldest < purge->protected_zxid ? reach.oldest : purge->protected_zxid;
     while (keep > 0 && logs[keep - 1].zxid >= oldest)
         keep--;
     rv = put_kept_aside(purge, logs, keep);
@@ -379,7 +384,7 @@ apr_status_t zk_store_purge_own(zk_store_t *store, int retain_count, zk_purge_t 
     zk_removal_t removal = {.count = 0};
     const purge_t purge = {.removed = removed,
                            .baton = baton,
-                           .spares_aside = kind == ZK_PURGE_LIGHT,
+                           .drops_superseded = kind == ZK_PURGE_THOROUGH,
                            .kept_zxid = zk_store_kept_zxid(store, apr_time_as_msec(apr_time_now())),
                            .protected_zxid = zk_store_protected(store),
                            .learner_zxid = atomic_load(&store->learner_zxid),
@@ -449,7 +454,6 @@ apr_status_t zk_store_purge_for_space(int32_t *unarchived, zk_store_t *store, in
     int64_t protected_zxid = zk_store_protected(store);
     purge_t purge = {.for_show = true,
                      .is_quick = true,
-                     .spares_aside = true,
                      .counts_extra = true,
                      .spares_logs = !shortage->has_logs,
                      .kept_zxid = zk_store_kept_zxid(store, plat_wall_ms()),

@@ -46,6 +46,7 @@ typedef struct zk_evidence {
     int64_t queried;   /* the lowest zxid that a connection was made to compare; 0: none */
     int64_t equal;     /* the highest zxid with the same transaction on both; 0: none */
     int64_t different; /* the highest zxid at which they differ; 0: none */
+    int64_t leader_end; /* the leader lacks what the learner has after this zxid; 0: not known */
     bool is_repeated;  /* this is not the first connection, and `reported` is chosen already */
     bool is_query;     /* this connection only compares `queried` */
     bool has_points;   /* the leader describes its history */

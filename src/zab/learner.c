@@ -235,20 +235,18 @@ static void begin_truncation(zk_zab_t *zab, int64_t zxid, zk_zab_outputs_t *outp
     zk_machine_leave(zab, outputs);
 }
 
-/* An observer logs only committed transactions, so its leader lacks some only if voters have lost data.  Unless it
- * knows of their commit, it follows nevertheless, because it may have logged them as a voter. */
-static void report_discarded_commits(const zk_zab_t *zab, const zk_quorum_packet_t *packet)
+/* A snapshot replaces this server's data.  After a TRUNC, the store reports the transactions that it removes. */
+static void report_given_up(const zk_zab_t *zab)
 {
-    int64_t last = zk_zab_last_logged(zab);
-    int64_t common = packet->type == ZK_PACKET_TRUNC ? packet->zxid : zk_common_points_latest(packet->data);
+    int64_t last = zk_zab_last_logged(zab), end = zab->learner.evidence.leader_end;
+    bool is_one_epoch = zk_zxid_epoch(end) == zk_zxid_epoch(last);
+    int64_t count = is_one_epoch ? last - end : (int64_t)zk_zxid_counter(last);
 
-    if (zab->options.is_observer && packet->type != ZK_PACKET_DIFF && common >= 0 && common < last &&
-        zk_zxid_counter(last) != 0)
-        zk_warn("This observer discards its transactions after zxid 0x%" PRIx64 " up to 0x%" PRIx64
-                ", which the leader lacks. Unless it logged them as a voter, acknowledged writes are lost. To keep "
-                "them, copy its data directories now, before the *.superseded files are purged, and see \"Disaster "
-                "recovery\" in the manual",
-                (uint64_t)common, (uint64_t)last);
+    if (end > 0)
+        zk_warn("This server gives up %s%" PRId64 " transaction%s that the leader lacks, after zxid 0x%" PRIx64
+                ", kept in the newest log-*.superseded files until the leader's snapshot is purged. This is normal "
+                "after a crash. If a majority has started on older data, see \"Disaster recovery\" in the manual",
+                is_one_epoch ? "" : "at least ", count, count == 1 ? "" : "s", (uint64_t)end);
 }
 
 /* The role continues: a new leader that needs this server for its quorum would give up if it saw an election. */
@@ -320,7 +318,6 @@ static void begin_sync(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_o
         return;
     }
     zk_standing_report_replacement(zab);
-    report_discarded_commits(zab, packet);
     switch (packet->type) {
     case ZK_PACKET_DIFF:
         zk_info("Getting a diff from the leader 0x%" PRIx64, (uint64_t)packet->zxid);
@@ -336,6 +333,7 @@ static void begin_sync(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_o
                      (uint64_t)zab->learner.epoch);
             break;
         }
+        report_given_up(zab);
         zab->learner.snap_zxid = packet->zxid;
         begin_reload(zab, false, packet->zxid, outputs);
         return;

@@ -1,5 +1,6 @@
 """Tests a member that has committed writes which the other members have lost."""
 
+import re
 import shutil
 from pathlib import Path
 
@@ -110,7 +111,7 @@ def test_without_syncs_a_running_member_follows_a_leader_that_lacks_a_committed_
     assert '/new' in tree and '/lost' not in tree
 
 
-def test_a_restarted_member_gives_up_later_writes(ours):
+def test_a_restarted_member_gives_up_later_writes_and_keeps_them_in_a_file(ours):
     ensemble = steps.patient([ours] * 3).start(leader=3)
     member = ensemble[3]
     lose_a_write(ensemble, member)
@@ -120,3 +121,18 @@ def test_a_restarted_member_gives_up_later_writes(ours):
     tree = same_tree(launch(ensemble, 3).settle())
     assert '/new' in tree and '/lost' not in tree
     assert not old_marker.exists()
+    given_up = re.findall(r"gives up (\d+) transactions? that the leader lacks, kept in '(.*?)'", member.log())
+    assert sum(int(count) for count, _ in given_up) in (1, 2)  # the session may have been closed
+    offset = member.log_size()
+    member.restart().wait_for_log('Purge task completed', offset)
+    assert any(b'/lost' in Path(file).read_bytes() for _, file in given_up)
+
+
+def test_a_restarted_member_keeps_later_writes_that_a_snapshot_replaces(ours):
+    ensemble = steps.patient([ours] * 3, cfg=SHORT_MEMORY).start(leader=3)
+    lose_a_write(ensemble, ensemble[3])
+    ensemble[3].kill()
+    forget_the_common_history(ensemble)
+    assert '/lost' not in same_tree(launch(ensemble, 3).settle())
+    assert re.search(r'gives up [12] transactions? that the leader lacks, after zxid', ensemble[3].log())
+    assert any(b'/lost' in file.read_bytes() for file in files_of(ensemble[3]).glob('log-*.superseded'))

@@ -128,11 +128,11 @@ def test_an_observer_warns_when_it_discards_writes_that_the_voters_have_lost(bui
     create(ensemble.settle()[4], '/new')
     steps.wait_until_logged(ensemble[4], '/new')
     stop(ensemble, 4, 2, 3)
-    assert 'This observer discards' not in ensemble[4].log()
+    assert 'This server gives up' not in ensemble[4].log()
     for sid in (2, 3):
         shutil.rmtree(files_of(ensemble[sid]))
     assert 'Using ' + ensemble[4].data_dir in run(build.tool, 'recover', *(m.data_dir for m in ensemble)).stdout
-    assert 'This observer discards' in ensemble.start()[4].log()
+    assert 'This server gives up' in ensemble.start()[4].log()
 
 
 def return_a_volume_late(ensemble, before_hiding=lambda: None):

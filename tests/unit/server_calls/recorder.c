@@ -639,9 +639,9 @@ void zk_snapshot_thread_abort(zk_snapshot_thread_t *thread)
     (void)thread;
 }
 
-void zk_snapshot_thread_purge(zk_snapshot_thread_t *thread, bool is_thorough)
+void zk_snapshot_thread_purge(zk_snapshot_thread_t *thread, bool is_scheduled)
 {
-    zk_buffer_printf(&lines, "snapshot_purge%s\n", is_thorough ? " thorough" : "");
+    zk_buffer_printf(&lines, "snapshot_purge%s\n", is_scheduled ? " scheduled" : "");
     (void)thread;
 }
 

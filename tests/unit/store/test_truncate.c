@@ -47,6 +47,21 @@ static void removed_records_load_again_under_their_log_names(void)
     CU_ASSERT_EQUAL(result.txns, 9);
 }
 
+static void removed_records_are_purged_with_the_snapshot_before_them(void)
+{
+    for (int64_t zxid = 1; zxid <= 3; zxid++)
+        fixture_write_snapshot(fixture_store(), zxid, 1, zxid);
+    fixture_write_log(fixture_store(), 1, 5);
+    CU_ASSERT_EQUAL(cut(3), APR_SUCCESS);
+    for (int64_t count = 1; count <= 3; count++) {
+        fixture_write_snapshot(fixture_store(), count << 32, 1, count << 32);
+        CU_ASSERT_EQUAL(zk_store_purge_own(fixture_store(), 3, ZK_PURGE_LIGHT, NULL, NULL, zk_test_pool(), NULL),
+                        APR_SUCCESS);
+        CU_ASSERT_EQUAL(zk_test_exists(fixture_path("snapshot.3")), count < 3);
+        CU_ASSERT_STRING_EQUAL(fixture_log_names("log-"), count < 3 ? "log-4.superseded" : "");
+    }
+}
+
 static void a_failed_copy_does_not_prevent_the_truncation(void)
 {
     two_logs();
@@ -186,6 +201,7 @@ static const zk_test_t tests[] = {
     {"a withdrawal reads only the end of a long log", a_withdrawal_reads_only_the_end_of_a_long_log},
     {"later records are removed, also whole files", later_records_are_removed_also_whole_files},
     {"removed records load again under their log names", removed_records_load_again_under_their_log_names},
+    {"removed records are purged with the snapshot before them", removed_records_are_purged_with_the_snapshot_before_them},
     {"a failed copy does not prevent the truncation", a_failed_copy_does_not_prevent_the_truncation},
     {"a zxid between two epochs cuts after the last record of the first",
      a_zxid_between_two_epochs_cuts_after_the_last_record_of_the_first},
