@@ -53,6 +53,7 @@ typedef struct zk_evidence {
     bool trees_agree;  /* at `offered` */
     bool had_tree;     /* the leader once had a tree that the learner has had since its last write */
     bool lacks_write;  /* the leader certainly lacks the learner's last write */
+    bool lacks_commit; /* the leader lacks a transaction that the learner has seen committed */
     bool was_refused;  /* the leader has refused to follow a server with the learner's history */
     zk_data_summary_t leader;
 } zk_evidence_t;

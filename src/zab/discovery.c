@@ -451,7 +451,7 @@ void zk_discovery_leader_info(zk_zab_t *zab, const zk_quorum_packet_t *packet,
         zk_warn("Leaders epoch, 0x%" PRIx64 " is less than accepted epoch, 0x%" PRIx64,
                 (uint64_t)epoch, (uint64_t)zab->accepted_epoch);
         if (epoch < zab->current_epoch && !learner->is_through_follower)
-            zk_standing_refuse_leader(zab, "it leads an ensemble that began without the data of this server",
+            zk_standing_refuse_leader(zab, "it leads an ensemble that began without the data of this member",
                                       zk_str_size(packet->data) > 4 && packet->data.data[4] == HAS_QUORUM, outputs);
         zk_machine_leave(zab, outputs);
         zab->look_ms = zab->now_ms + zab->options.tick_ms; /* the leader may step down */

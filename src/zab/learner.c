@@ -275,9 +275,11 @@ static void refuse(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     if (!serves) /* this server may win the next election, and must not overwrite that one */
         zab->refused_zxid = vote.zxid;
     zk_standing_refuse_leader(zab,
-                              evidence->different > evidence->equal
+                              evidence->lacks_commit ? "the leader is older, and lacks writes that this member has "
+                                                       "seen committed"
+                              : evidence->different > evidence->equal
                                   ? "the two servers hold different transactions"
-                                  : "this server has writes that the leader is not known to have",
+                                  : "this member has writes that the leader is not known to have",
                               serves, outputs);
     if (zab->standing == ZK_ZAB_RESTORED) { /* it keeps its data, so it stands for election as after a restart */
         zab->may_vote = true;

@@ -254,7 +254,7 @@ static bool responds_to_tls(const port_t *port, apr_pool_t *pool)
 
 static void explain_refusal(const char *reason, zk_note_t *note)
 {
-    zk_note(note, APR_SUCCESS, "this server %.*s. " ZK_ADVICE_REFUSAL, (int)strcspn(reason, "\r\n"), reason);
+    zk_note(note, APR_SUCCESS, "this server %.*s", (int)strcspn(reason, "\r\n"), reason);
 }
 
 /* The Mode line of REPLY, or NULL, with the reply in NOTE. */

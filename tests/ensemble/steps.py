@@ -80,7 +80,7 @@ def refuses_at_start(member):
     """Start MEMBER, and return whether it refuses the leader."""
     offset = member.log_size()
     member.launch()
-    wait_for(lambda: member.role() or 'To keep this data' in member.log_since(offset), 'it to join or refuse')
+    wait_for(lambda: member.role() or 'refuses to follow' in member.log_since(offset), 'it to join or refuse')
     return member.role() is None
 
 

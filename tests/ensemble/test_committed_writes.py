@@ -47,7 +47,7 @@ def lose_a_write(ensemble, witness):
 
 def assert_refuses(ensemble, witness):
     witness.resume()
-    witness.wait_for_log('refuses to follow')
+    witness.wait_for_log('the leader is older')
     assert witness.role() is None
     steps.wait_until_logged(witness, '/lost')
     assert stat_of(ensemble.settle([1, 2])[1], '/new')
@@ -59,6 +59,7 @@ def test_a_running_member_refuses_a_leader_that_lacks_a_committed_write(ours, ob
     witness = ensemble[3 + len(observers)]
     lose_a_write(ensemble, witness)
     assert_refuses(ensemble, witness)
+    assert re.search(f'To discard the data of server {witness.sid}.*To keep', witness.log())  # keeping it loses /new
 
 
 def forget_the_common_history(ensemble):

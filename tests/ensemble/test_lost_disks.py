@@ -39,8 +39,9 @@ def test_a_server_with_all_data_does_not_serve_with_two_that_began_again(ensembl
     create(launch(ensemble, 1, 2).settle()[1], '/new')
     refused = ensemble[3]
     offset = refused.log_size()
-    refused.launch().wait_for_log('To keep this data', offset)
+    refused.launch().wait_for_log('refuses to follow', offset)
     assert refused.role() is None
+    assert re.search('To keep the data of server 3.*To discard', refused.log())
     ensemble.settle([1, 2])
     assert stat_of(ensemble[1], '/new') and stat_of(ensemble[2], '/new')
     wait_for((files_of(refused) / 'paddock.refused').exists, 'server 3 to record its refusal')
@@ -191,8 +192,8 @@ def test_the_advice_of_an_observer_keeps_the_data_that_only_it_has(build, ours):
     for sid in (1, 2, 3):
         shutil.rmtree(files_of(ensemble[sid]))
     launch(ensemble, 1, 2, 3).settle()
-    observer.launch().wait_for_log('To keep this data')
-    command = re.search("To keep this data, stop all servers, run 'zktool (.*?)'", observer.log())[1]
+    observer.launch().wait_for_log('refuses to follow')
+    command = re.search("To keep the data of server 4, stop all servers, run 'zktool (.*?)'", observer.log())[1]
     stop(ensemble, 4, 1, 2, 3)
     values = {'DIR': ensemble.home + '/new', 'ALL_IDS': '1,2,3,4', 'CONFIG': observer.config_path}
     run(build.tool, *(values.get(word, word) for word in command.split()))
@@ -244,11 +245,11 @@ def test_a_restored_member_keeps_its_data_beside_an_ensemble_that_began_again(bu
     launch(ensemble, 1, 2).settle()
     restore(build, backup, ensemble[3])
     before = {path: path.read_bytes() for path in Path(files_of(ensemble[3])).glob('snapshot.*')}
-    ensemble[3].launch().wait_for_log('To keep this data')
+    ensemble[3].launch().wait_for_log('refuses to follow')
     ensemble[3].stop()
     create(ensemble[1], '/new')
     offset = ensemble[3].log_size()
-    ensemble[3].launch().wait_for_log('To keep this data', offset)
+    ensemble[3].launch().wait_for_log('refuses to follow', offset)
     assert before and all(path.read_bytes() == content for path, content in before.items())
     assert 'restored data of this server is replaced' not in ensemble[3].log()
     if not observers:
@@ -267,7 +268,7 @@ def test_empty_members_do_not_replace_restored_data_of_the_root_znode(build, our
     run(build.tool, 'recover', '--to', restored, '--ids', '1,2,3', source.data_dir)
     shutil.copytree(min(restored.rglob('version-2')).parent, ensemble[1].data_dir, dirs_exist_ok=True)
     member = ensemble[1].launch()
-    wait_for(lambda: 'To keep this data' in member.log() or member.role(), 'the decision', ignore=OSError)
+    wait_for(lambda: 'refuses to follow' in member.log() or member.role(), 'the decision', ignore=OSError)
     assert member.role() is None
 
 

@@ -53,8 +53,9 @@ def test_a_refused_leader_keeps_its_data_and_the_message_compares_both_sides(our
     launch(ensemble, 1)
     wait_for(lambda: ensemble[1].role() or 'Refusal: ' in ensemble[1].word('srvr'), 'the decision', ignore=OSError)
     health = ' '.join(run(ours, 'health', ensemble[1].config_path, code=1).stdout.split())
-    sides = dict(re.findall(r'discards that of server (\d) \((\d+) znodes, last write 0x\w+ at 2', health))
+    sides = dict(re.findall(r'of server (\d) \((\d+) znodes, last write 0x\w+ at 2', health))
     assert int(sides['1']) - int(sides['2']) == 6
+    assert 'To keep the data of server 1' in health
     assert list(files_of(ensemble[1]).glob('*.superseded')) == []
 
 

@@ -59,7 +59,7 @@ def test_a_server_with_data_does_not_follow_an_ensemble_that_began_without_it(en
         ensemble[2].stop()
         ensemble[3].stop()
         launch(ensemble, 2, 3).settle()
-    ensemble[1].launch().wait_for_log('To keep this data')
+    ensemble[1].launch().wait_for_log('refuses to follow')
     assert ensemble[1].role() is None
     ensemble[1].stop()
     assert stat_of(Server(ensemble[1].kind, {'dataDir': ensemble[1].data_dir}).start(), '/kept')
@@ -71,7 +71,7 @@ def test_data_without_a_top_level_znode_is_protected_too(ensemble, work):
     run_alone(ensemble[1], work)
     launch(ensemble, 2, 3).settle()
     ensemble[1].launch()
-    wait_for(lambda: 'To keep this data' in ensemble[1].log() or ensemble[1].role(), 'the decision')
+    wait_for(lambda: 'refuses to follow' in ensemble[1].log() or ensemble[1].role(), 'the decision')
     assert ensemble[1].role() is None
 
 
@@ -86,7 +86,7 @@ def test_a_member_keeps_the_writes_of_a_standalone_run(ensemble, is_marker_empty
     if is_marker_empty:
         (files_of(ensemble[1]) / 'paddock.standalone').write_text('')
     launch(ensemble, 2, 3).settle()
-    ensemble[1].launch().wait_for_log('To keep this data')
+    ensemble[1].launch().wait_for_log('refuses to follow')
     assert ("paddock.standalone' is empty or invalid" in ensemble[1].log()) == is_marker_empty
     ensemble[1].stop()
     assert stat_of(Server(ensemble[1].kind, {'dataDir': ensemble[1].data_dir}).start(), '/kept')
@@ -257,7 +257,7 @@ def test_standalone_writes_survive_an_epoch_in_which_no_follower_got_them(ensemb
     shutil.copytree(folder, files_of(ensemble[2]))
     launch(ensemble, 2, 3).settle()
     member = ensemble[1].launch()
-    wait_for(lambda: member.role() or 'To keep this data' in member.log(), 'server 1 to join or refuse')
+    wait_for(lambda: member.role() or 'refuses to follow' in member.log(), 'server 1 to join or refuse')
     member.stop()
     assert stat_of(Server(member.kind, {'dataDir': member.data_dir}).start(), '/kept')
 
