@@ -9,8 +9,9 @@
  * Extra snapshots (extra.c) do not count, unless the disk gets full: they are kept while they are
  * among the newest, and the logs are kept as if they were not there.
  *
- * Superseded files may be the only copy of writes that a member has given up.  The end of a truncated log is removed with
- * the snapshot before it, which is needed to load it.  Files that a snapshot has replaced are removed with that snapshot.
+ * Superseded files may be the only copy of writes that a member has given up.  The end of a truncated log is removed
+ * with the snapshot before it, which is needed to load it.  Files that a snapshot has replaced are removed with that
+ * snapshot.
  *
  * A server purges after each of its snapshots.  So that it does not read all of them each time, it
  * remembers which ones it has verified.

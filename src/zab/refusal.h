@@ -4,8 +4,8 @@
 
 #include "zab/zab.h"
 
-/* Why this server has refused its last leader, as "refuses to follow server N: ..."; NULL if it has not.  The operator's
- * choices follow from ZK_HEALTH_CHOICES on. */
+/* Why this server has refused its last leader, as "refuses to follow server N: ..."; NULL if it has not.  The
+ * operator's choices follow from ZK_HEALTH_CHOICES on. */
 const char *zk_zab_refusal(const zk_zab_t *zab);
 
 #endif

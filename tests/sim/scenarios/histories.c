@@ -110,8 +110,8 @@ static void same_epoch_without_vote(sim_t *sim, int variant)
     meet(sim, old, variant);
 }
 
-/* Two servers go back within an epoch, and start without the third, which is returned.  It is cut off if it KEEPS_RUNNING,
- * and otherwise stopped.  Its log does not show that its later writes are more than uncommitted proposals. */
+/* Two servers go back within an epoch, and start without the third, which is returned.  It is cut off if it
+ * KEEPS_RUNNING, and otherwise stopped.  Its log does not show that its later writes were committed. */
 static sim_server_t *lose_last_writes(sim_t *sim, int variant, bool keeps_running)
 {
     sim_server_t *old = &sim->servers[variant % 3];
@@ -124,7 +124,8 @@ static sim_server_t *lose_last_writes(sim_t *sim, int variant, bool keeps_runnin
     story_hush(sim, false);
     story_commits(sim, 40);
     rest_with_znodes(sim, old);
-    story_cut(sim, old, keeps_running);
+    if (keeps_running)
+        story_cut(sim, old, true);
     for (sim_server_t *server = sim->servers; server < sim->servers + 3; server++)
         if (server != old || !keeps_running)
             story_off(sim, server);

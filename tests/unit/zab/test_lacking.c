@@ -88,7 +88,8 @@ static void the_log_says_which_damaged_files_had_later_transactions(void)
     CU_ASSERT_PTR_NOT_NULL(strstr(text, "it held transactions up to 0x1f"));
     CU_ASSERT_PTR_NOT_NULL(strstr(text, "ends at 0x5"));
     CU_ASSERT_PTR_NOT_NULL(strstr(text, "empty version-2 of server 3"));
-    CU_ASSERT_TRUE(strstr(text, "zktool recover") != NULL && strstr(text, "zktool recover") < strstr(text, "empty version-2"));
+    CU_ASSERT_TRUE(strstr(text, "zktool recover") != NULL &&
+                   strstr(text, "zktool recover") < strstr(text, "empty version-2"));
     text = logged(true, (zk_lacking_t){true, 1, ZK_HELD_UNKNOWN});
     CU_ASSERT_PTR_NOT_NULL(strstr(text, "how much it held is not known"));
 }
