@@ -118,8 +118,8 @@ void zk_discovery_begin(zk_zab_t *zab, zk_zab_outputs_t *outputs)
         epoch = zab->epoch_seen;
     if (zk_zxid_epoch(zab->lead.summary_zxid) > epoch)
         epoch = zk_zxid_epoch(zab->lead.summary_zxid); /* of restored data */
-    /* The list outlives a restore, and a change of it counts only with a higher zxid than its version. */
-    if (zab->standing == ZK_ZAB_RESTORED && list_epoch > epoch && list_epoch < EPOCH_MAX &&
+    /* The list outlives a restore or a copy, and a change of it counts only with a higher zxid than its version. */
+    if (zab->lead.summary_zxid > 0 && list_epoch > epoch && list_epoch < EPOCH_MAX &&
         !ZK_MUTATION(list_ahead_of_restore))
         epoch = list_epoch;
     count_connected(zab, zab->options.self, epoch, outputs);

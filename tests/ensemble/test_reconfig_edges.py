@@ -2,6 +2,7 @@
 
 import random
 import re
+import shutil
 from pathlib import Path
 
 import pytest
@@ -10,7 +11,7 @@ from ensemble import steps
 from ensemble.lists import Reconfigurable, read_list, reconfigure, wait_until_saved, without_version
 from harness import options, wire as w
 from harness.client import Client
-from harness.network import free_ports
+from harness.network import free_port, free_ports
 from harness.processes import run
 from harness.waiting import let_pass, wait_for
 
@@ -93,6 +94,33 @@ def test_a_server_that_slept_through_changes_returns_with_its_old_files(ours, wi
         ensemble[sid].stop()
     config.write_text(old_config)
     steps.launch(ensemble, 3).wait_for_list()
+
+
+def test_copied_data_does_not_change_the_server_list(ours):
+    """Server 1 gets the changes in its log, server 2 in a snapshot, and server 3 from the leader."""
+    source, target = Reconfigurable([ours] * 3), Reconfigurable([ours] * 3)
+    target.start().wait_for_list()
+    for member in target:
+        wait_until_saved(member)
+    target.kill_all()
+    source.start(leader=3).wait_for_list()
+    for _ in range(2):
+        source[2].port = free_port()
+        source.change([2])
+    for sid in (1, 2):
+        source[sid].stop()
+        source[sid].launch(keep_config=True)
+        source.settle()
+    source.kill_all()
+    before = [Path(member.config_path).read_text() for member in target]
+    for member, origin in zip(target, (source[3], source[2], None)):
+        shutil.rmtree(Path(member.data_dir, 'version-2'))
+        if origin:
+            shutil.copytree(Path(origin.data_dir, 'version-2'), Path(member.data_dir, 'version-2'))
+        member.launch(keep_config=True)
+    target.wait_for_list()
+    assert [Path(member.config_path).read_text() for member in target] == before
+    target.change(leaving=[1])
 
 
 def test_a_wildcard_address_in_a_new_list_does_not_replace_the_host_in_the_files(without_3):

@@ -1,7 +1,6 @@
 """Tests that a reconfiguration syncs the configuration in a safe order, and before it is acknowledged."""
 
 import contextlib
-import shutil
 from concurrent.futures import ThreadPoolExecutor, wait
 from pathlib import Path
 
@@ -38,6 +37,19 @@ def test_members_serve_reads_while_they_sync_a_server_list(ours):
         assert directory == last == ('sync', 'background', config.parent.name)
         assert sorted(files) == [('sync', 'background', f'{config.name}.dynamic.{end}') for end in (list_version(member), 'next', 'tmp')]
         assert rename == ('rename', 'main', config.name)
+
+
+def test_a_follower_syncs_the_proposed_list_before_it_acknowledges_it(ours):
+    ensemble = Reconfigurable([ours] * 2, cfg={'syncLimit': '7200'})
+    disks = {member: Disk(member) for member in ensemble}
+    leader = ensemble.start().leader()
+    ensemble.wait_for_list()
+    admin, disk = Client(leader).authenticate(), disks[ensemble.followers()[0]]
+    disk.start_trace()
+    disk.slow_down()
+    leader.port = free_port()
+    admin.do(w.RECONFIG, w.reconfig(ensemble.line(leader.sid)))
+    assert len(disk.trace()) >= 4  # three files and their directory
 
 
 def test_a_member_that_cannot_recover_with_the_old_list_syncs_before_it_responds(ours):
@@ -100,35 +112,16 @@ def test_a_member_whose_files_are_two_changes_behind_recovers_the_lists_from_its
     wait_until_saved(member)
     config, versions = Path(member.config_path), []
     before = config.read_text()
+    proposed, texts = Path(f'{config}.dynamic.next'), []
     for leaving in (1, 2):
         ensemble.change(leaving=[leaving])
         versions.append(list_version(member))
+        texts.append(Client(member).get('/zookeeper/config'))
     member.stop()
     for other in ensemble.up():
         other.kill()
     config.write_text(before)
+    proposed.write_bytes(texts[0])  # a failure to replace zoo.cfg leaves this file
     member.launch(keep_config=True)
-    proposed = Path(f'{config}.dynamic.next')
     wait_for(lambda: f'version={versions[1]}' in proposed.read_text(), 'the proposed list', ignore=FileNotFoundError)
     assert f'.dynamic.{versions[0]}' in config.read_text()
-
-
-def test_the_changes_in_the_log_of_another_ensemble_do_not_replace_the_saved_list(ours):
-    source, target = Reconfigurable([ours] * 3), Reconfigurable([ours] * 3)
-    target.start().wait_for_list()
-    member = target[1]
-    wait_until_saved(member)
-    target.kill_all()
-    source.start(leader=3).wait_for_list()
-    for _ in range(2):
-        source[2].port = free_port()
-        source.change([2])
-    source[1].stop()
-    source.kill_all()
-    shutil.rmtree(Path(member.data_dir, 'version-2'))
-    shutil.copytree(Path(source[1].data_dir, 'version-2'), Path(member.data_dir, 'version-2'))
-    config = Path(member.config_path)
-    before = config.read_text()
-    member.launch(keep_config=True)
-    wait_for(Path(f'{config}.dynamic.next').exists, 'the proposed list')
-    assert config.read_text() == before

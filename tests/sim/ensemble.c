@@ -34,8 +34,7 @@ static void use_files(const sim_t *sim, const sim_server_t *server, zk_zab_optio
     zab->is_observer = self != NULL && self->is_observer;
 }
 
-/* Write the lists that SERVER goes by to its files, at once and durably.  A failure does not stop it:
- * its log and its snapshots have the lists, too. */
+/* Write the lists that SERVER goes by to its files, at once and durably.  A failure does not stop it. */
 static void save_lists(sim_t *sim, sim_server_t *server)
 {
     const zk_zab_t *zab = zk_replica_zab(server->replica);

@@ -14,6 +14,12 @@ static void five_by_snapshots(sim_config_t *config)
     config->force_snapshot_sync = true;
 }
 
+static void five_by_logs(sim_config_t *config)
+{
+    five(config);
+    config->snap_count = config->history_count_max = 100000;
+}
+
 static void three(sim_config_t *config)
 {
     config->changes_servers = true;
@@ -406,6 +412,107 @@ static void demoted_with_more(sim_t *sim, int variant)
     story_commits(sim, 10);
 }
 
+/* Run until WANTED servers serve.  No server may save a list in which server 1 votes. */
+static void serve_without_1(sim_t *sim, int wanted)
+{
+    int64_t end_us = sim->now_us + 60 * SIM_SECOND;
+
+    for (int serving = 0; !sim->failed && serving < wanted;) {
+        sim_next(sim, sim->now_us + SIM_MS);
+        serving = 0;
+        for (sim_server_t *server = sim->servers; server < sim->servers + sim->servers_count; server++) {
+            serving += sim_server_serves(sim, server) ? 1 : 0;
+            if (zk_quorum_place(server->servers, 1) >= 0 ||
+                (server->next_servers != NULL && zk_quorum_place(server->next_servers, 1) >= 0))
+                sim_fail(sim, "server %" PRId64 " has saved the list of the copied data", server->sid);
+        }
+        if (sim->now_us > end_us)
+            sim_fail(sim, "L1: the copied data is not served");
+    }
+}
+
+/* The data has a change, and the files have the list of another ensemble: without a version, with a lower one or with
+ * a higher one.  Server 5 gets the change from a leader that does not serve yet. */
+static void copied_data(sim_t *sim, int variant)
+{
+    static const int64_t versions[] = {INT64_C(1) << 32, 0, (INT64_C(50) << 32) + 7};
+    zk_server_list_t *written = story_list("345", "12");
+
+    story_leader(sim, 5);
+    story_commits(sim, 10);
+    story_off(sim, &sim->servers[4]);
+    story_propose(sim, "123", "45");
+    story_pass(sim, 2000);
+    story_leader(sim, 4);
+    story_commits(sim, 10);
+    story_hush(sim, true);
+    story_pass(sim, 500);
+    if (variant % 2 == 1) { /* the change is in a snapshot */
+        story_off(sim, &sim->servers[3]);
+        sim_disk_empty(&sim->servers[3].disk);
+        story_on(sim, &sim->servers[3]);
+        story_leader(sim, 4);
+    }
+    story_all_off(sim);
+    zk_server_list_release(sim->servers_list);
+    sim->servers_list = zk_server_list_with_version(written, versions[variant % 3]);
+    zk_server_list_release(written);
+    for (sim_server_t *server = sim->servers; server < sim->servers + sim->servers_count; server++) {
+        zk_server_list_release(server->servers);
+        zk_server_list_release(server->next_servers);
+        server->servers = zk_server_list_hold(sim->servers_list);
+        server->next_servers = NULL;
+    }
+    story_on(sim, &sim->servers[3]);
+    story_on(sim, &sim->servers[4]);
+    serve_without_1(sim, 2);
+    story_all_off(sim);
+    story_all_on(sim);
+    serve_without_1(sim, 5);
+    story_hush(sim, false);
+    story_change(sim, "245", "13");
+    story_all_off(sim);
+    story_all_on(sim);
+    serve_without_1(sim, 5);
+}
+
+/* The same with a list whose version is above all zxids of the data. */
+static void copied_older_data(sim_t *sim, int variant)
+{
+    copied_data(sim, 2 + 3 * variant);
+}
+
+/* One of the old voters acks the change and loses power.  The other one has logged it too, and later writes, but its
+ * files lack the list.  Then these two, a quorum of the old list, are cut off together. */
+static void logged_but_not_saved(sim_t *sim, int variant)
+{
+    sim_server_t *acked, *unsaved;
+    zk_server_list_t *before;
+    sides_t sides;
+
+    take_sides(sim, &sides);
+    acked = sides.old[variant % 2];
+    unsaved = sides.old[1 - variant % 2];
+    before = zk_server_list_hold(unsaved->servers);
+    story_propose(sim, sides.after, "");
+    while (!sim->failed && !sim_disk_holds(&acked->disk, sim->proposed_version))
+        sim_next(sim, sim->now_us + SIM_MS);
+    story_off(sim, acked);
+    story_commits(sim, 20);
+    story_off(sim, unsaved);
+    zk_server_list_release(unsaved->servers);
+    zk_server_list_release(unsaved->next_servers);
+    unsaved->servers = before;
+    unsaved->next_servers = NULL;
+    cut_apart(sim, &sides, true);
+    story_on(sim, unsaved);
+    story_on(sim, acked);
+    story_pass(sim, 6000);
+    cut_apart(sim, &sides, false);
+    story_leader(sim, 5);
+    story_commits(sim, 10);
+}
+
 const story_t sim_stories_changes[] = {
     {"joint", "a leader cannot change the list without a quorum of the old one",
      "new_list_is_enough", five, with_the_new_list, 8},
@@ -416,9 +523,17 @@ const story_t sim_stories_changes[] = {
     {"snapshot", "a server that got the effects of a change in a snapshot knows the new list",
      "snapshot_without_list", five_by_snapshots, change_within_a_snapshot, 60},
     {"early snapshot", "the snapshot of a leader without a quorum does not put its proposed list in force",
-     "early_snapshot_commits_list", five_by_snapshots, change_within_an_early_snapshot, 16},
+     "any_snapshot_sets_list", five_by_snapshots, change_within_an_early_snapshot, 16},
     {"early leader", "a server of the proposed list that has such a snapshot can be elected",
      "early_snapshot_cannot_lead", five_by_snapshots, change_within_an_early_snapshot, 16},
+    {"unsaved list", "a server that has a change only in its log counts the list that a voter reports",
+     "stored_list_not_confirmed", five, logged_but_not_saved, 8},
+    {"copied log", "a change in the log of another ensemble does not set the list", "any_txn_sets_list",
+     five_by_logs, copied_data, 6},
+    {"copied snapshot", "the snapshot of another ensemble does not set the list", "any_snapshot_sets_list",
+     five_by_snapshots, copied_data, 6},
+    {"copied older data", "a list that is newer than the data can be changed", "list_ahead_of_restore", five,
+     copied_older_data, 2},
     {"lost list", "a list whose proposal is lost does not hold up an election", "lost_list_counts",
      three, proposed_in_vain, 8},
     {"lost weight", "a list whose proposal is lost makes no server a candidate",

@@ -338,9 +338,9 @@ static int64_t version_after(const char *file, const char *snapshot)
     return version;
 }
 
-static void a_newer_list_of_a_snapshot_is_in_force(void)
+static void the_list_of_a_snapshot_does_not_replace_that_of_the_files(void)
 {
-    CU_ASSERT_EQUAL(version_after(LINE(1) "version=5", LINE(1) LINE(2) "version=7"), 7);
+    CU_ASSERT_EQUAL(version_after(LINE(1) "version=5", LINE(1) LINE(2) "version=7"), 5);
     CU_ASSERT_EQUAL(version_after(LINE(1) "version=8", LINE(1) LINE(2) "version=7"), 8);
     CU_ASSERT_EQUAL(version_after(LINE(1) "version=0", LINE(1) LINE(2) "version=7"), 0);
 }
@@ -376,7 +376,8 @@ static const zk_test_t tests[] = {
      a_leader_that_the_new_list_makes_an_observer_is_left},
     {"an ensemble can grow from one server to three and shrink again",
      an_ensemble_can_grow_from_one_server_to_three_and_shrink_again},
-    {"a newer list of a snapshot is in force", a_newer_list_of_a_snapshot_is_in_force},
+    {"the list of a snapshot does not replace that of the files",
+     the_list_of_a_snapshot_does_not_replace_that_of_the_files},
     {NULL, NULL}};
 
 ZK_TEST_SUITE(suite_reconfig, "zab/reconfig", tests, cluster_setup, cluster_teardown);
