@@ -96,6 +96,17 @@ def test_a_server_that_slept_through_changes_returns_with_its_old_files(ours, wi
     steps.launch(ensemble, 3).wait_for_list()
 
 
+def test_a_server_catches_up_after_every_address_has_changed(without_3):
+    """Only its own election port remains, at which the others contact it."""
+    ensemble = without_3
+    for sid in (1, 2):
+        ensemble[sid].quorum_port, ensemble[sid].election_port = free_ports(2)
+        ensemble.change([sid])
+    ensemble[3].quorum_port = free_port()
+    ensemble.change([3])
+    steps.launch(ensemble, 3).wait_for_list()
+
+
 def test_copied_data_does_not_change_the_server_list(ours):
     """Server 1 gets the changes in its log, server 2 in a snapshot, and server 3 from the leader."""
     source, target = Reconfigurable([ours] * 3), Reconfigurable([ours] * 3)
