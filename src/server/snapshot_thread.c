@@ -116,10 +116,7 @@ static void check_files(zk_snapshot_thread_t *thread)
     news_t *news;
 
     apr_pool_create_ex(&scratch, thread->pool, zk_pool_abort, NULL);
-    if (has_waiting_write || is_receiving)
-        loss = zk_needed_reclaim(thread->store, scratch, &note);
-    else
-        loss = zk_needed_check(thread->store, scratch, &note);
+    loss = zk_needed_check(thread->store, has_waiting_write || is_receiving, scratch, &note);
     apr_pool_destroy(scratch);
     thread->has_repair_failed &= is_repairable(loss);
     is_log_lost = zk_needed_is_beyond_repair(thread->store) || (has_waiting_write && thread->has_repair_failed);

@@ -267,7 +267,7 @@ static void cut_padding(const purge_t *purge, const zk_data_file_t *logs, size_t
     apr_pool_create_ex(&scratch, purge->scratch, zk_pool_abort, NULL);
     for (i = log_after(logs, count, reach.oldest); i < end && !purge->for_show; i++) {
         if (logs[i].zxid > purge->kept_zxid)
-            zk_extra_cut_padding(purge->store, &logs[i], scratch);
+            zk_extra_cut_padding(&logs[i], scratch);
         apr_pool_clear(scratch);
     }
     apr_pool_destroy(scratch);

@@ -147,8 +147,6 @@ LOSSES = {
     'snapshot': lambda server: snapshots(server)[-1].unlink(),
     'emptied open log': lambda server: os.truncate(logs(server)[-1], 0),
     'shortened open log': lambda server: os.truncate(logs(server)[-1], 40),
-    'open log replaced by a copy': lambda server: os.rename(shutil.copy2(logs(server)[-1], server.home),
-                                                            logs(server)[-1]),
     'all but the open log': lambda server: [file.unlink() for file in Path(server.data_dir, 'version-2').iterdir()
                                             if file != logs(server)[-1]],
 }
@@ -168,7 +166,7 @@ def test_a_running_server_replaces_lost_files(ours, loss):
     assert names(server.start()) == set('abcd')
 
 
-@pytest.mark.parametrize('loss', ['open log', 'emptied open log', 'open log replaced by a copy'])
+@pytest.mark.parametrize('loss', ['open log', 'emptied open log'])
 def test_files_that_are_lost_just_before_a_stop_are_replaced(ours, loss):
     server = Server(ours).start()
     Client(server).create('/a')
@@ -181,7 +179,6 @@ def test_a_running_server_replaces_files_that_have_all_expired(ours):
     server = Server(ours).start()
     Client(server).create('/a')
     expire_all(server)
-    server.wait_for_log('The data files are complete again')
     Client(server).create('/b')
     server.kill()
     assert names(server.start()) == {'a', 'b'}
@@ -195,7 +192,8 @@ def test_the_lock_file_is_renewed_so_that_later_losses_are_repaired(ours):
     wait_for(lock.exists, 'a new lock file')
     os.utime(lock, (DAY, DAY))
     wait_for(lambda: lock.stat().st_mtime > DAY, 'a young lock file')
-    expire_all(server)
+    snapshots(server)[-1].unlink()
+    server.wait_for_log('Data files are missing')  # without its lock file, the directory would count as reset
     assert names(server.restart()) == {'a'}
 
 

@@ -2,7 +2,6 @@
 
 import os
 import shutil
-import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -15,7 +14,7 @@ from harness.data_files import logs, snapshots, wait_until_logged
 from harness.ensemble import Ensemble
 from harness.processes import run
 from harness.server import Server
-from harness.waiting import let_pass, wait_for
+from harness.waiting import wait_for
 
 LOST = 'its transaction log is gone'
 SAVED_AGAIN = 'has saved its tree again'
@@ -73,14 +72,15 @@ def overwrite_with_older_copy(server):
         file.write(older)
 
 
-def begin_to_restore(server):
+def replace_log_with_a_copy(server):
     with server.paused():
-        log = logs(server)[-1]
-        content = log.read_bytes()
-        for file in log.parent.iterdir():
-            file.unlink()
-        wait_for(lambda: log.write_bytes(content) and log.stat().st_ctime > log.parent.stat().st_ctime + 0.02,
-                 'a later tick of the file clock')
+        os.rename(shutil.copy2(logs(server)[-1], server.home), logs(server)[-1])
+
+
+def recreate_directory(server):
+    with server.paused():
+        shutil.rmtree(server.data_dir + '/version-2')
+        os.mkdir(server.data_dir + '/version-2')
 
 
 def send_creates(client, count=1):
@@ -107,7 +107,7 @@ def names_in_backup(build, server):
 
 
 @pytest.mark.parametrize('lose', [relocate, relocate_and_keep, delete_beside_hard_links, overwrite_with_older_copy,
-                                  begin_to_restore])
+                                  replace_log_with_a_copy, recreate_directory])
 def test_a_write_that_the_next_start_would_lack_is_not_acknowledged(ours, build, lose):
     server = Server(ours)
     client = start(server)
@@ -192,8 +192,8 @@ def start_with_earlier_files(server):
 
 
 def run_script(server, script):
-    with server.paused():  # the sleep is for a later tick of the file clock
-        run('sh', '-ec', 'sleep 0.03; ' + script, cwd=Path(server.data_dir, 'version-2'))
+    with server.paused():
+        run('sh', '-ec', script, cwd=Path(server.data_dir, 'version-2'))
 
 
 @pytest.mark.parametrize('script', ['chmod go-r *; rm log.*', 'chown -R $(id -u) .; rm paddock.lock {log}'],
@@ -201,35 +201,34 @@ def run_script(server, script):
 def test_changed_attributes_do_not_prevent_a_repair(ours, script):
     server = Server(ours)
     client = start_with_earlier_files(server)
-    if run('stat', '-c', '%W', logs(server)[-1]).stdout.strip() == '0':
-        pytest.skip('this file system has no birth times')
     run_script(server, script.format(log=logs(server)[-1].name))
     client.create('/new')
     server.kill()
     assert names(server.start()) == {'old', 'new'}
 
 
-@pytest.mark.parametrize('script', ['rm log.* snapshot.*; cp -a ../saved/snapshot.* .', 'rm log.*; cp -a ../saved/* .',
-                                    'rm log.*; cp ../saved/snapshot.* .', 'rm log.*; mv ../saved/snapshot.* .'],
-                         ids=['recreated', 'with-logs', 'overwritten', 'moved'])
-def test_a_backup_with_the_current_snapshot_is_not_undone(ours, script):
+@pytest.mark.parametrize('script', ['cp -al . ../links; rm snapshot.*', 'rm {snapshot}', 'gzip snapshot.*'],
+                         ids=['links', 'quarantine', 'gzip'])
+def test_a_server_without_a_later_log_replaces_its_snapshot_at_once(ours, script):
+    server = Server(ours)
+    start(server)
+    server.stop()
+    offset = server.log_size()
+    server.start().wait_for_log('Snapshot taken', offset)
+    run_script(server, script.format(snapshot=snapshots(server)[-1].name))
+    server.wait_for_log('The data files are complete again')
+    assert 'moved, deleted or replaced' not in server.log()
+    Client(server).create('/new')
+    server.kill()
+    assert names(server.start()) == {'old', 'new'}
+
+
+def test_a_backup_with_a_later_log_is_not_undone(ours):
     server = Server(ours)
     client = start_with_earlier_files(server)
     run_script(server, 'mkdir ../saved; cp -a log.* snapshot.* ../saved')
     client.create('/unwanted')
-    run_script(server, script)
-    with pytest.raises(ConnectionError):
-        client.create('/new')
-    assert names(server.restart()) == {'old'}
-
-
-def test_a_restore_is_noticed_with_file_times_in_whole_seconds(ours):
-    server = Server(ours, env={'LD_PRELOAD': disk.library('odd_stat'), 'ZK_ODD_STAT': 'seconds'})
-    client = start(server)
-    run_script(server, 'mkdir ../saved; cp -a log.* snapshot.* ../saved')
-    client.create('/unwanted')
-    let_pass(2.85 - time.time() % 1)  # late in a second, so that a check has usually run in it
-    run_script(server, 'rm log.* snapshot.*; cp -a ../saved/* .')
+    run_script(server, 'rm log.*; cp -a ../saved/* .')
     with pytest.raises(ConnectionError):
         client.create('/new')
     assert names(server.restart()) == {'old'}
@@ -411,7 +410,6 @@ def test_a_log_that_the_server_is_creating_is_not_mistaken_for_a_restore(ours):
     server = Server(ours, split=True)
     storage = disk.Disk(server)
     server.start()
-    let_pass(0.03)  # for a later tick of the file clock
     with ThreadPoolExecutor() as pool, storage.writes_hang():
         connecting = pool.submit(Client, server)
         wait_for(lambda: logs(server), 'the new log')

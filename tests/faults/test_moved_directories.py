@@ -11,7 +11,7 @@ from harness.data_files import logs, snapshots, wait_until_logged
 from harness.ensemble import Ensemble
 from harness.processes import run
 from harness.server import Server
-from harness.waiting import let_pass, wait_for
+from harness.waiting import wait_for
 
 DETACHED = 'was moved, deleted or replaced'
 
@@ -132,7 +132,6 @@ def test_a_backup_with_old_file_times_is_noticed_without_an_open_log(ours, put):
     backup = started_with_data(Server(ours), has_open_log=False)
     backup.stop()
     server = Server(ours).start()
-    let_pass(0.03)  # for a later tick of the file clock
     with server.paused():
         snapshots(server)[0].unlink()
         put(snapshots(backup)[-1], directories(server)[0])
@@ -142,17 +141,12 @@ def test_a_backup_with_old_file_times_is_noticed_without_an_open_log(ours, put):
     assert names(server.restart()) == {'old'}
 
 
-def recreate(directory):
-    shutil.rmtree(directory)
-    directory.mkdir()
-
-
-@pytest.mark.parametrize('remove, has_open_log', [(empty, True), (empty, False), (recreate, True)])
+@pytest.mark.parametrize('has_open_log', [True, False])
 @pytest.mark.parametrize('split', [False, True])
-def test_an_emptied_directory_is_used_again_for_the_next_write(ours, split, remove, has_open_log):
+def test_an_emptied_directory_is_used_again_for_the_next_write(ours, split, has_open_log):
     server = started_with_data(Server(ours, split=split), has_open_log)
     with server.paused():
-        remove(directories(server)[0])
+        empty(directories(server)[0])
     server.wait_for_log('The data directory')
     Client(server).create('/later')
     server.kill()

@@ -1,9 +1,8 @@
-/* odd_stat.c -- a preloaded library that imitates file systems with unreliable inode numbers, link counts or times.
+/* odd_stat.c -- a preloaded library that imitates file systems with unreliable inode numbers or link counts.
  *
  * ZK_ODD_STAT lists what is wrong: with "inodes" each query gets a new number, and with "links" the count is 0.
  * With "cached" all numbers change at every seventh query, as when cached attributes expire.
- * With "written" a number changes only after its file has grown, or after a touch.
- * With "seconds" the ctime has no fraction, and there is no birth time. */
+ * With "written" a number changes only after its file has grown, or after a touch. */
 #ifndef _GNU_SOURCE
 #define _GNU_SOURCE
 #endif
@@ -33,8 +32,6 @@ static int query(int dir, const char *path, struct stat *info, int flags)
         info->st_ino += (ino_t)info->st_size + atomic_load(&touches);
     if (strstr(oddities, "links") != NULL)
         info->st_nlink = 0;
-    if (strstr(oddities, "seconds") != NULL)
-        info->st_ctim.tv_nsec = 0;
     return 0;
 }
 
@@ -51,11 +48,8 @@ int fstat(int fd, struct stat *info)
 int statx(int dir, const char *path, int flags, unsigned mask, struct statx *info)
 {
     int result = (int)syscall(SYS_statx, dir, path, flags, mask, info);
-    const char *oddities = getenv("ZK_ODD_STAT");
     struct stat odd;
 
-    if (result == 0 && oddities != NULL && strstr(oddities, "seconds") != NULL)
-        info->stx_mask &= ~STATX_BTIME;
     if (result == 0 && (mask & STATX_INO) != 0 && query(dir, path, &odd, flags) == 0)
         info->stx_ino = odd.st_ino;
     return result;

@@ -48,7 +48,7 @@ static void a_log_with_more_than_zeros_after_its_records_is_not_cut(void)
     bytes[size - 2] = 1;
     zk_test_write(log.path, bytes, size);
     log.bytes = (int64_t)size;
-    zk_extra_cut_padding(fixture_store(), &log, zk_test_pool());
+    zk_extra_cut_padding(&log, zk_test_pool());
     CU_ASSERT_EQUAL(zk_test_size(log.path), log.bytes);
 }
 

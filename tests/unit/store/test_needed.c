@@ -3,14 +3,13 @@
 
 #include <apr_file_io.h>
 
-#include "base/plat_identity.h"
-#include "store/extra.h"
 #include "store/needed.h"
 #include "store/txnlog_read.h"
+#include "store/verdict.h"
 
 static zk_files_loss_t check(void)
 {
-    return zk_needed_check(fixture_store(), zk_test_pool(), NULL);
+    return zk_needed_check(fixture_store(), false, zk_test_pool(), NULL);
 }
 
 static zk_files_loss_t check_without(const char *name)
@@ -66,6 +65,7 @@ static void files_that_a_leader_replaces_are_no_loss(void)
     CU_ASSERT_EQUAL(zk_store_install(fixture_store(), 9, zk_test_pool(), NULL), APR_SUCCESS);
     CU_ASSERT_EQUAL(check(), ZK_FILES_COMPLETE);
     CU_ASSERT_EQUAL(check_without("snapshot.9"), ZK_FILES_DETACHED); /* it was the only data file */
+    CU_ASSERT_EQUAL(zk_needed_check(fixture_store(), true, zk_test_pool(), NULL), ZK_FILES_LOST);
 }
 
 static void withdrawn_records_are_no_loss_and_the_others_stay_needed(void)
@@ -94,113 +94,46 @@ static void move(const char *from, const char *to)
     CU_ASSERT_EQUAL(apr_file_rename(fixture_path(from), fixture_path(to), zk_test_pool()), APR_SUCCESS);
 }
 
-/* Delete the file LOST and move the file "backup" to NAME, usually in the same tick of the file clock as a check. */
-static zk_files_loss_t check_restored(const char *lost, const char *name)
-{
-    apr_sleep(apr_time_from_msec(30)); /* a later tick than that of the store's own files */
-    CU_ASSERT_EQUAL(check(), ZK_FILES_COMPLETE);
-    CU_ASSERT_EQUAL(apr_file_remove(fixture_path(lost), zk_test_pool()), APR_SUCCESS);
-    move("backup", name);
-    return check();
-}
-
-static void a_snapshot_that_is_moved_in_just_after_a_check_is_a_restore(void)
-{
-    write_snapshot(0);
-    move("snapshot.0", "backup");
-    write_snapshot(3);
-    fixture_write_log(fixture_store(), 4, 6);
-    CU_ASSERT_EQUAL(check_restored("log.4", "snapshot.9"), ZK_FILES_DETACHED);
-}
-
-static void a_log_that_arrives_before_its_snapshot_is_a_restore(void)
-{
-    fixture_write_log(fixture_store(), 1, 3);
-    write_snapshot(6);
-    move("log.1", "backup");
-    CU_ASSERT_EQUAL(check_restored("snapshot.6", "log.1"), ZK_FILES_DETACHED);
-}
-
-static void an_old_ctime_rules_out_a_restore_only_if_no_copy_can_keep_it(void)
-{
-    write_snapshot(0);
-    write_snapshot(3);
-    CU_ASSERT_EQUAL(check_without("snapshot.3"), plat_copy_can_keep_ctime() ? ZK_FILES_DETACHED : ZK_FILES_LOST);
-}
-
-static void a_snapshot_that_the_store_keeps_young_is_no_restore(void)
-{
-    write_snapshot(0);
-    apr_sleep(apr_time_from_msec(30));
-    CU_ASSERT_EQUAL(apr_file_mtime_set(fixture_path("snapshot.0"), apr_time_now() / 2, zk_test_pool()), APR_SUCCESS);
-    CU_ASSERT_EQUAL(check(), ZK_FILES_COMPLETE);
-    fixture_write_log(fixture_store(), 1, 3);
-    CU_ASSERT_EQUAL(check_without("log.1"), ZK_FILES_LOST);
-}
-
-/* Write snapshot.3 and log.1, which ends at LAST_ZXID, and wait for a later tick of the file clock. */
+/* Write snapshot.3 and log.1, which ends at LAST_ZXID. */
 static void write_history(int64_t last_zxid)
 {
     fixture_write_log(fixture_store(), 1, last_zxid);
     write_snapshot(3);
     CU_ASSERT_EQUAL(check(), ZK_FILES_COMPLETE);
-    apr_sleep(apr_time_from_msec(30));
 }
 
-static void a_log_that_a_start_rewrites_is_no_restore(void)
+static void another_snapshot_stops_a_store_that_has_lost_its_log(void)
+{
+    write_snapshot(0);
+    write_history(6);
+    move("snapshot.0", "snapshot.9");
+    CU_ASSERT_EQUAL(check(), ZK_FILES_COMPLETE);
+    CU_ASSERT_EQUAL(check_without("log.1"), ZK_FILES_DETACHED);
+    CU_ASSERT_TRUE(zk_needed_is_beyond_repair(fixture_store()));
+    CU_ASSERT_EQUAL(check_without("snapshot.9"), ZK_FILES_LOST);
+}
+
+static void another_log_stops_a_store_unless_it_was_rotated(void)
+{
+    write_history(6);
+    move("log.1", "log.4");
+    CU_ASSERT_EQUAL(check(), ZK_FILES_DETACHED);
+    move("log.4", "log.4.gz");
+    CU_ASSERT_EQUAL(check(), ZK_FILES_LOST);
+}
+
+static void older_snapshots_that_the_store_wrote_or_found_are_its_own(void)
 {
     fixture_result_t result;
 
+    write_snapshot(0);
     write_history(3);
-    for (int start = 0; start < 2; start++) { /* the second one finds no padding, and only rewrites the records */
-        CU_ASSERT_EQUAL_FATAL(fixture_load(fixture_store(), &result), APR_SUCCESS);
-        apr_sleep(apr_time_from_msec(30));
-    }
     CU_ASSERT_EQUAL(check_without("snapshot.3"), ZK_FILES_LOST);
-}
-
-static void a_log_that_a_purge_shortens_is_no_restore(void)
-{
-    zk_data_file_t log = {.mtime = apr_time_now()};
-
-    write_history(3);
-    log.path = fixture_path("log.1");
-    log.bytes = zk_test_size(log.path);
-    zk_extra_cut_padding(fixture_store(), &log, zk_test_pool());
-    CU_ASSERT_TRUE(zk_test_size(log.path) < log.bytes);
+    write_snapshot(3);
+    fixture_close();
+    CU_ASSERT_EQUAL_FATAL(fixture_load(fixture_store(), &result), APR_SUCCESS);
     CU_ASSERT_EQUAL(check_without("snapshot.3"), ZK_FILES_LOST);
-}
-
-static void a_log_whose_records_are_withdrawn_is_no_restore(void)
-{
-    write_history(5);
-    CU_ASSERT_EQUAL(zk_store_withdraw(fixture_store(), 3, zk_test_pool(), NULL), APR_SUCCESS);
-    CU_ASSERT_EQUAL(check_without("snapshot.3"), ZK_FILES_LOST);
-}
-
-static void a_log_that_is_written_after_its_snapshot_is_no_restore(void)
-{
-    write_history(2);
-    fixture_write_log(fixture_store(), 3, 3);
-    CU_ASSERT_EQUAL(check_without("snapshot.3"), ZK_FILES_LOST);
-}
-
-static void a_log_that_arrives_after_the_store_has_changed_its_namesake_is_a_restore(void)
-{
-    write_history(2);
-    fixture_write_log(fixture_store(), 3, 3);
-    move("log.3", "backup");
-    apr_sleep(apr_time_from_msec(30));
-    move("backup", "log.3");
-    CU_ASSERT_EQUAL(check_without("snapshot.3"), ZK_FILES_DETACHED);
-}
-
-static void a_change_by_the_store_does_not_hide_another_log(void)
-{
-    write_history(2);
-    move("log.1", "log.2");
-    fixture_write_log(fixture_store(), 3, 3);
-    CU_ASSERT_EQUAL(check_without("snapshot.3"), ZK_FILES_DETACHED);
+    CU_ASSERT_EQUAL(check_without("snapshot.0"), ZK_FILES_LOST);
 }
 
 /* Replace the records of the log NAME with padding, without changing its size or inode number. */
@@ -226,12 +159,30 @@ static void an_older_copy_of_a_closed_log_is_a_loss(void)
     CU_ASSERT_EQUAL(check(), ZK_FILES_LOST);
 }
 
-static void an_older_copy_of_the_last_log_with_a_snapshot_is_a_restore(void)
+static void an_older_copy_of_the_last_log_is_other_data(void)
 {
     write_history(6);
     overwrite_with_older_copy("log.1");
-    move("snapshot.3", "snapshot.0");
     CU_ASSERT_EQUAL(check(), ZK_FILES_DETACHED);
+}
+
+/* Each verdict is allowed only where it is safe, and the server stops or waits only where it has to. */
+static void every_combination_of_facts_has_the_right_verdict(void)
+{
+    for (unsigned bits = 0; bits < 64; bits++) {
+        const zk_file_facts_t facts = {.is_moved = (bits & 1) != 0, .is_complete = (bits & 2) != 0,
+                                       .has_own_log = (bits & 4) != 0, .has_other_data = (bits & 8) != 0,
+                                       .is_emptied = (bits & 16) != 0, .must_store = (bits & 32) != 0};
+        const bool could_hide_data = !facts.is_complete && facts.has_other_data && !facts.has_own_log;
+        const bool may_write = !facts.is_moved && !could_hide_data;
+        const bool could_undo_reset = facts.is_emptied && !facts.must_store;
+        const zk_file_verdict_t verdict = zk_files_decide(facts);
+
+        CU_ASSERT_EQUAL(verdict == ZK_FILES_STOP, !may_write);
+        CU_ASSERT_EQUAL(verdict == ZK_FILES_SERVE, may_write && facts.is_complete);
+        CU_ASSERT_EQUAL(verdict == ZK_FILES_WAIT, may_write && !facts.is_complete && could_undo_reset);
+        CU_ASSERT_EQUAL(verdict == ZK_FILES_REPAIR, may_write && !facts.is_complete && !could_undo_reset);
+    }
 }
 
 static const zk_test_t tests[] = {
@@ -242,24 +193,13 @@ static const zk_test_t tests[] = {
     {"files that a leader replaces are no loss", files_that_a_leader_replaces_are_no_loss},
     {"withdrawn records are no loss, and the others stay needed",
      withdrawn_records_are_no_loss_and_the_others_stay_needed},
-    {"a snapshot that is moved in just after a check is a restore",
-     a_snapshot_that_is_moved_in_just_after_a_check_is_a_restore},
-    {"a log that arrives before its snapshot is a restore",
-     a_log_that_arrives_before_its_snapshot_is_a_restore},
-    {"an old ctime rules out a restore only if no copy can keep it",
-     an_old_ctime_rules_out_a_restore_only_if_no_copy_can_keep_it},
-    {"a snapshot that the store keeps young is no restore",
-     a_snapshot_that_the_store_keeps_young_is_no_restore},
-    {"a log that a start rewrites is no restore", a_log_that_a_start_rewrites_is_no_restore},
-    {"a log that a purge shortens is no restore", a_log_that_a_purge_shortens_is_no_restore},
-    {"a log whose records are withdrawn is no restore", a_log_whose_records_are_withdrawn_is_no_restore},
-    {"a log that is written after its snapshot is no restore", a_log_that_is_written_after_its_snapshot_is_no_restore},
-    {"a log that arrives after the store has changed its namesake is a restore",
-     a_log_that_arrives_after_the_store_has_changed_its_namesake_is_a_restore},
-    {"a change by the store does not hide another log", a_change_by_the_store_does_not_hide_another_log},
+    {"another snapshot stops a store that has lost its log", another_snapshot_stops_a_store_that_has_lost_its_log},
+    {"another log stops a store, unless it was rotated", another_log_stops_a_store_unless_it_was_rotated},
+    {"older snapshots that the store wrote or found are its own",
+     older_snapshots_that_the_store_wrote_or_found_are_its_own},
     {"an older copy of a closed log is a loss", an_older_copy_of_a_closed_log_is_a_loss},
-    {"an older copy of the last log with a snapshot is a restore",
-     an_older_copy_of_the_last_log_with_a_snapshot_is_a_restore},
+    {"an older copy of the last log is other data", an_older_copy_of_the_last_log_is_other_data},
+    {"every combination of facts has the right verdict", every_combination_of_facts_has_the_right_verdict},
     {NULL, NULL}};
 
 ZK_TEST_SUITE(suite_needed, "store/needed", tests, NULL, fixture_close);
