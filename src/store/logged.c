@@ -24,7 +24,7 @@ void zk_logged_record(const zk_store_t *store, int64_t zxid, apr_pool_t *scratch
     const char *path = path_of(store, scratch);
     zk_patience_t patience = zk_file_set_patience(ZK_PATIENCE_NONE);
 
-    if (zk_needed_verify(store->needed, NULL) == APR_SUCCESS)
+    if (zk_needed_verify_logs(store->needed) == APR_SUCCESS)
         (void)zk_marker_write_unsynced(path, text, scratch);
     zk_file_set_patience(patience);
 }

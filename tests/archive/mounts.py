@@ -3,6 +3,7 @@
 import contextlib
 import ctypes
 import os
+import signal
 from pathlib import Path
 
 import pytest
@@ -42,6 +43,36 @@ def tmpfs(size):
 def remount(folder, option):
     """A file system cannot become read-only while a file is open for writing."""
     wait_for(lambda: run('mount', '-o', 'remount,' + option, folder, code=None).returncode == 0, 'the remount')
+
+
+class Volume:
+    """A FUSE mount at `path`, whose `process` can be suspended like a file server, or replaced."""
+
+    def __init__(self):
+        need('bindfs')
+        if not os.access('/dev/fuse', os.W_OK):
+            pytest.skip('this user cannot use FUSE')
+        cleanup.enter(own_namespace())
+        self._files, self.path = cleanup.folder(), Path(cleanup.folder())
+        cleanup.at_end(lambda: run('umount', '-l', self.path, code=None))
+        self.mount()
+
+    def mount(self):
+        self.process = spawn('bindfs', '-f', '-o', 'attr_timeout=0,entry_timeout=0', self._files, self.path)
+        wait_for(self.path.is_mount, 'bindfs to mount')
+
+    def disconnect(self):
+        self.process.kill()
+        self.process.wait()
+        run('umount', '-l', self.path)
+
+    @contextlib.contextmanager
+    def hangs(self):
+        self.process.send_signal(signal.SIGSTOP)
+        try:
+            yield
+        finally:
+            self.process.send_signal(signal.SIGCONT)
 
 
 class ObjectStore:
