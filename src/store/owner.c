@@ -5,7 +5,8 @@
  * A server that finds no data begins a new history.  If the cause was a missing mount, a later start finds the
  * snapshots of one history and the logs of another, and their zxids do not show that.  So separate directories carry
  * the same history ID.  A missing ID proves nothing, because cleanup jobs, copies and older releases drop it.  Each
- * member has its own ID, so those of two members are not compared. */
+ * member has its own ID, so those of two members are not compared.  A partial copy can leave another ID behind, so the
+ * content of the files overrules the IDs. */
 #include "store/owner.h"
 
 #include <string.h>
@@ -15,7 +16,8 @@
 
 #include "base/file.h"
 #include "base/plat.h"
-#include "store/datadir.h"
+#include "store/continuity.h"
+#include "store/snapshot_read.h"
 #include "store/txnlog_read.h"
 
 #define HISTORY_PREFIX "history "
@@ -110,23 +112,62 @@ bool zk_owner_is_other_log_dir(const zk_store_t *store, apr_pool_t *scratch)
     return differ(snapshots, logs) && snapshots.id != logs.used_id;
 }
 
+/* Does the log at PATH have DIGEST in the record of ZXID, or in the next one?  A session does not change the digest. */
+static bool has_digest(const char *path, int64_t zxid, int64_t digest, apr_pool_t *scratch)
+{
+    zk_txnlog_reader_t *reader;
+    zk_txnlog_item_t item;
+    bool is_read;
+
+    if (zk_txnlog_reader_open(&reader, path, RECORD_BYTES_MAX, scratch, NULL) != APR_SUCCESS)
+        return false;
+    do
+        is_read = zk_txnlog_next(reader, &item, NULL) == APR_SUCCESS && item.find == ZK_TXNLOG_RECORD;
+    while (is_read && item.zxid < zxid);
+    is_read = is_read && (item.zxid == zxid || zk_log_may_follow(zxid, item.zxid)) && item.txn.has_digest &&
+              item.txn.digest.tree_digest == digest;
+    zk_txnlog_reader_close(reader);
+    return is_read;
+}
+
+/* Do the COUNT LOGS continue SNAPSHOT, by zxid and digest? */
+static bool continue_snapshot(const zk_data_file_t *logs, size_t count, const zk_data_file_t *snapshot,
+                              apr_pool_t *scratch)
+{
+    zk_snapshot_info_t info;
+    size_t last = 0;
+
+    if (snapshot->zxid == 0)
+        return zk_store_is_first_zxid(logs[0].zxid);
+    if (zk_snapshot_read(snapshot->path, RECORD_BYTES_MAX, &(zk_store_sink_t){0}, &info, scratch, NULL) != APR_SUCCESS ||
+        !info.has_digest || info.digest_zxid == 0)
+        return false;
+    while (last + 1 < count && logs[last + 1].zxid <= info.digest_zxid)
+        last++;
+    return has_digest(logs[last].path, info.digest_zxid, info.digest, scratch) ||
+           (last + 1 < count && (uint32_t)info.digest_zxid == 0 && /* no record has the zxid that begins an epoch */
+            has_digest(logs[last + 1].path, info.digest_zxid, info.digest, scratch));
+}
+
 apr_status_t zk_owner_check_logs(const char *snapshot_dir, const char *log_dir, apr_pool_t *scratch, zk_note_t *note)
 {
     const history_t history = read_history(log_dir, scratch);
-    const zk_data_file_t *logs;
-    size_t count;
+    const zk_data_file_t *snapshots, *logs;
+    size_t snapshots_count, count;
 
-    if (history.id == 0 || !differ(read_history(snapshot_dir, scratch), history) ||
-        newest_zxid(snapshot_dir, "snapshot", scratch) < 0)
+    if (!differ(read_history(snapshot_dir, scratch), history))
         return APR_SUCCESS;
+    (void)zk_data_files_list(&snapshots, &snapshots_count, snapshot_dir, "snapshot", scratch, NULL);
     (void)zk_data_files_list(&logs, &count, log_dir, "log", scratch, NULL);
     /* The ID says nothing about logs that are older, and were moved here. */
-    if (count == 0 || zk_txnlog_began_before(logs[0].path, RECORD_BYTES_MAX, apr_time_as_msec(history.id), scratch))
+    if (snapshots_count == 0 || count == 0 ||
+        zk_txnlog_began_before(logs[0].path, RECORD_BYTES_MAX, apr_time_as_msec(history.id), scratch) ||
+        continue_snapshot(logs, count, &snapshots[snapshots_count - 1], scratch))
         return APR_SUCCESS;
     return zk_note(note, ZK_E_CONFIG,
-                   "the snapshots in '%s' and the transaction logs in '%s' belong to different histories, because the "
-                   "server once started without data, for example while a volume was not mounted. If they do belong "
-                   "together, remove '%s/" ZK_STORE_OWNER_NAME "'. Otherwise, check the mounts, and rename the "
+                   "the snapshots in '%s' and the transaction logs in '%s' appear to belong to different histories, as "
+                   "after a start while a volume was not mounted. If they do belong together, remove '%s/"
+                   ZK_STORE_OWNER_NAME "'. Otherwise, check the mounts, and rename the "
                    "directory whose writes you give up; see \"Missing snapshots\" in the manual",
                    snapshot_dir, log_dir, log_dir);
 }

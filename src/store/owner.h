@@ -16,7 +16,8 @@ void zk_owner_choose_history(zk_store_t *store, apr_pool_t *scratch);
 /* STORE's log directory has no logs.  Do the owner files show that its snapshots were written with another one? */
 bool zk_owner_is_other_log_dir(const zk_store_t *store, apr_pool_t *scratch);
 
-/* ZK_E_CONFIG if the owner files show that the snapshots and logs in these directories have different histories. */
+/* ZK_E_CONFIG if the owner files show that the snapshots and logs in these directories have different histories,
+ * unless the logs continue the newest snapshot. */
 apr_status_t zk_owner_check_logs(const char *snapshot_dir, const char *log_dir, apr_pool_t *scratch, zk_note_t *note);
 
 #endif

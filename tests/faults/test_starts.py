@@ -107,6 +107,28 @@ def test_neither_the_server_nor_the_tools_combine_two_histories(ours, build):
     assert read(server.start()) == newer
 
 
+@pytest.mark.parametrize('restarts', [0, 1])
+@pytest.mark.parametrize('whole, other, pattern', [('dataDir', 'dataLogDir', 'log.*'),
+                                                   ('dataLogDir', 'dataDir', 'snapshot.*')])
+def test_logs_that_continue_the_snapshot_overrule_the_history_id(ours, whole, other, pattern, restarts):
+    def directory(server, key):
+        return Path(server.cfg[key] or server.data_dir, 'version-2')
+
+    standby, primary = Server(ours, NO_PURGE, split=True).start(), Server(ours, NO_PURGE, split=True).start()
+    standby.stop()
+    written = write(primary, {'/a': b'1'})
+    for _ in range(restarts):
+        written.update(write(primary.restart(), {'/b': b'2'}))
+    primary.stop()
+    shutil.rmtree(directory(standby, whole))
+    shutil.copytree(directory(primary, whole), directory(standby, whole))
+    for file in directory(standby, other).glob(pattern):
+        file.unlink()
+    for file in directory(primary, other).glob(pattern):
+        shutil.copy(file, directory(standby, other))
+    assert read(standby.start()) == written
+
+
 def test_directories_that_cannot_be_synced_get_one_warning(ours):
     server = Server(ours, NO_PURGE)
     Disk(server).fail('dirsync', '/')
