@@ -44,6 +44,7 @@ class Machine(Member):
         self.volumes = {}         # by setting: where that volume is
         self.unrepaired = None    # what remains of `opened` if the process is killed after a cleanup job
         self.saved = None         # a directory with copies by setting, and its Data
+        self.links = []           # to its files, in a backup
         self.deleted = {}         # the content of the files that cleanup jobs have deleted, by name
         self.new_history = None   # the setting whose directory began one while the other was not mounted
         self.is_alone = False

@@ -25,11 +25,6 @@ ADVICE_MAX = 8  # in one round
 MONTH = 30 * 24 * 3600
 
 
-def request_seconds(group):
-    """A request can wait forever if servers of GROUP have lost their logs. A write that must succeed is repeated."""
-    return 2 if any(machine.may_stop() for machine in group) else PATIENCE
-
-
 class Round(NamedTuple):
     """The result of one `settle`."""
 
@@ -60,16 +55,34 @@ class Operator:
         self.ledger, self.random, self.numbers = Ledger(), random.Random(plan), itertools.count()
         self.times, self.rounds = [], []
         self.read_up_to = {}
+        self.tier = 2  # has all checks, and allows the operator to help
 
     def play(self):
         for words in self.steps:
             self.times.append(time.time())
             self.note(f'step {len(self.times)}: ' + ' '.join(words))
             for machine in (machine for machine in self.machines if machine.proc):
-                machine.check_running()
+                self.check_running(machine)
                 machine.allow_snapshot()
             getattr(self, words[0])(*map(self.select, words[1:2]), *words[2:])
         self.kill(self.machines)
+
+    def tier1(self):
+        self.tier = 1
+
+    def tier2(self):
+        self.tier = 2
+
+    def tier3(self):
+        """From here on, servers may stop and lose writes. They must not crash, disagree or acknowledge from memory."""
+        self.tier = 3
+
+    def is_covered(self):
+        return self.tier < 3 and not self.is_java
+
+    def check_running(self, machine):
+        if self.is_covered():
+            machine.check_running()
 
     def note(self, text):
         for machine in self.machines:
@@ -132,11 +145,11 @@ class Operator:
 
     def stop(self, machines, is_kill=False):
         for machine in (machine for machine in machines if machine.proc):
-            if not machine.alive() and not self.is_java:
+            if not machine.alive() and self.is_covered():
                 machine.check_unchanged()
             # Under wine, a kill would also terminate the other members.
             code = machine.kill() if is_kill and not (machine.is_windows and self.machines[1:]) else machine.stop()
-            machine.check_running()
+            self.check_running(machine)
             machine.allow_snapshot()
             if machine.unrepaired is not None and (code != 0 or machine.changes):
                 self.reduce(machine.opened, machine.unrepaired)
@@ -169,9 +182,13 @@ class Operator:
         members = [machine for machine in self.members() if machine.role()]
         return [[machine] for machine in self.machines if machine.is_alone and machine.role()] + [members] * bool(members)
 
+    def request_seconds(self, group):
+        """A request can wait forever if servers of GROUP have lost their logs. A write that must succeed is repeated."""
+        return 2 if self.tier == 3 or any(machine.may_stop() for machine in group) else PATIENCE
+
     def observe(self, group):
         """Returns the writes that all servers of GROUP serve. Raises OSError if they are not steadily in service."""
-        first, *others = [trees.read_tree(machine, seconds=request_seconds(group)) for machine in group]
+        first, *others = [trees.read_tree(machine, seconds=self.request_seconds(group)) for machine in group]
         for machine, tree in zip(group[1:], others):
             if tree != first:
                 if trees.read_tree(group[0]) != first:
@@ -179,7 +196,7 @@ class Operator:
                 raise Finding(f'{group[0]} and {machine} serve different trees: {trees.differences(first, tree)[0]}')
         names = {path[1:] for path in first if path.startswith('/w')}
         for machine in (machine for machine in group if not machine.may_stop()):
-            if not (self.is_java or machine.is_alone) and machine.opened in self.copies():
+            if self.is_covered() and not machine.is_alone and machine.opened in self.copies():
                 wait_for(lambda: machine.has_stored(names), f'{machine} to store what it serves', self.timeout, OSError)
             machine.opened.certain = set(names)
             machine.opened.is_rolled_back &= machine.is_alone
@@ -191,7 +208,7 @@ class Operator:
         try:
             yield
         except OSError as error:
-            if group[0].is_alone and not self.is_java and not group[0].may_stop():
+            if group[0].is_alone and self.is_covered() and not group[0].may_stop():
                 raise Finding(f'{group[0]} has stopped serving: {error}') from error
 
     def read(self):
@@ -203,7 +220,7 @@ class Operator:
         """Creates and deletes a znode, as an operator does to try a new ensemble."""
         for group in self.serving():
             path = f'/trial{next(self.numbers)}'
-            with self.requests(group), Client(group[0], seconds=request_seconds(group)) as client:
+            with self.requests(group), Client(group[0], seconds=self.request_seconds(group)) as client:
                 client.create(path)
                 client.delete(path)
                 client.end_session()
@@ -215,7 +232,7 @@ class Operator:
 
     def must_acknowledge(self, group):
         able = [machine for machine in group if not machine.may_stop() and machine.is_willing()]
-        return len(able) >= self.quorum(group) and not self.is_java
+        return len(able) >= self.quorum(group) and self.is_covered()
 
     def quorum(self, group):
         return 1 if group[0].is_alone else len(self.machines) // 2 + 1
@@ -232,7 +249,7 @@ class Operator:
         voters = group if first.is_alone else self.members()
         names = [f'w{len(self.times)}-{first.sid * first.is_alone}-{i}' for i in range(1 + len(self.times) % 4)]
         self.spread(voters, names)
-        with Client(first, seconds=request_seconds(group)) as client:
+        with Client(first, seconds=self.request_seconds(group)) as client:
             for name in names:
                 if client.sync().exists('/' + name):
                     client.set('/' + name, b'again')
@@ -240,11 +257,11 @@ class Operator:
                     client.create('/' + name)
                 self.acknowledge(voters, name)
             client.end_session()
-        storing = group if self.is_java or first.is_alone else self.await_storage(group, set(names))
+        storing = group if first.is_alone or not self.is_covered() else self.await_storage(group, set(names))
         served = self.observe(storing)
         if lost := set(names) - served:
             raise Finding('acknowledged writes are not served: ' + ' '.join(sorted(lost)))
-        for machine in [] if self.is_java else storing:
+        for machine in storing if self.is_covered() else []:
             machine.record_stored(served)
 
     def acknowledge(self, voters, name):
@@ -344,6 +361,20 @@ class Operator:
                     link.symlink_to(target)
             if how != 'rename':
                 machine.displace(LOST)
+
+    def link(self, machines):
+        """Takes a backup of hard links, and changes the attributes of the files as `chown -R` does."""
+        for machine in machines:
+            with machine.frozen():
+                for file in machine.files():
+                    machine.links.append(self.new_path())
+                    machine.links[-1].hardlink_to(file)
+                    os.chown(file, os.getuid(), -1)
+
+    def unlink(self, machines):
+        for machine in machines:
+            while machine.links:
+                machine.links.pop().unlink()
 
     def save(self, machines):
         """Copies the directories, as a disk snapshot does."""
@@ -482,6 +513,8 @@ class Operator:
                 if self.is_java:
                     machine.assert_alive()
                 elif problem := advice.follow(self, machine):
+                    if self.tier == 1:
+                        raise Finding(f'{machine} needs help after an event of tier 1: {problem}')
                     self.note(f'followed the advice of {machine}: {problem}')
                     problems.append(problem)
                     return 'advised'
