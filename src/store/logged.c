@@ -8,6 +8,7 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/file_in_use.h"
 #include "base/log.h"
 #include "store/datadir.h"
@@ -24,8 +25,10 @@ void zk_logged_record(const zk_store_t *store, int64_t zxid, apr_pool_t *scratch
     const char *path = path_of(store, scratch);
     zk_patience_t patience = zk_file_set_patience(ZK_PATIENCE_NONE);
 
-    if (zk_needed_verify_logs(store->needed) == APR_SUCCESS)
-        (void)zk_marker_write_unsynced(path, text, scratch);
+    if (zk_needed_verify_logs(store->needed) == APR_SUCCESS) {
+        (void)apr_file_remove(path, scratch); /* a backup of hard links must keep its own value */
+        (void)zk_file_write(path, zk_str(text), ZK_FILE_IN_PLACE | ZK_FILE_UNSYNCED, scratch, NULL);
+    }
     zk_file_set_patience(patience);
 }
 

@@ -434,7 +434,9 @@ apr_status_t zk_replay_logs(zk_replay_t *replay, const zk_data_file_t *files, si
             zk_warn("Ignoring %s: another log file begins at the same zxid", files[i].path);
             continue;
         }
-        rv = replay_file(replay, &files[i], i + 1 == last);
+        /* An emptied log from before the snapshot counts as deleted: the next log shows whether records are missing. */
+        if (files[i].bytes > 0 || files[i].zxid > replay->loaded->snapshot_zxid || i + 1 == last)
+            rv = replay_file(replay, &files[i], i + 1 == last);
     }
     return rv == APR_SUCCESS ? check_stop(replay, replay->loaded->last_zxid) : rv;
 }

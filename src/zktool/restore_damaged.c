@@ -8,7 +8,9 @@
 
 #include <apr_file_info.h>
 
+#include "base/file.h"
 #include "base/plat_owner.h"
+#include "store/datadir.h"
 #include "store/restore.h"
 
 /* As in check.c: the length of a record is limited only by the file. */
@@ -31,15 +33,21 @@ static bool describe(const zk_tool_t *tool, const zk_store_aside_t *aside)
     return aside->count > 0 && aside->is_whole;
 }
 
-/* Open the store, which takes its lock: no server may use the directory meanwhile. */
+/* Opening the store takes its lock, so that no server uses the directory meanwhile.  A dry run changes no file. */
 static int restore(const zk_tool_t *tool, const zk_store_options_t *options, bool dry_run,
                    apr_pool_t *pool)
 {
     zk_store_aside_t aside;
     zk_note_t note = {""};
     zk_store_t *store;
-    apr_status_t rv = zk_store_open(&store, options, pool, &note);
+    apr_status_t rv;
 
+    if (dry_run) {
+        zk_store_describe(&store, options, pool);
+        rv = zk_file_find(store->snapshot_dir, pool, &note);
+    } else {
+        rv = zk_store_open(&store, options, pool, &note);
+    }
     if (rv == APR_SUCCESS)
         rv = zk_store_look_aside(store, &aside, pool, &note);
     if (rv != APR_SUCCESS)

@@ -175,6 +175,30 @@ def test_files_that_are_lost_just_before_a_stop_are_replaced(ours, loss):
     assert names(server.restart()) == {'a', 'b'}
 
 
+def test_a_start_skips_emptied_logs_that_it_does_not_need(ours):
+    server = Server(ours).start()
+    for name in 'ab':
+        Client(server).create('/' + name)
+        server.stop()
+        start_and_wait_for_snapshot(server)
+    Client(server).create('/c')
+    with server.paused():
+        for log in logs(server):
+            os.truncate(log, 0)
+    Client(server).create('/d')
+    server.kill()
+    assert names(server.start()) == set('abcd')
+
+
+def test_a_backup_of_hard_links_stays_intact(ours, build):
+    server = Server(ours).start()
+    Client(server).create('/a')
+    server.stop()
+    backup = shutil.copytree(server.data_dir, server.home + '/backup', copy_function=os.link)
+    Client(server.start()).create('/b')
+    run(build.tool, 'check', backup)
+
+
 def test_a_running_server_replaces_files_that_have_all_expired(ours):
     server = Server(ours).start()
     Client(server).create('/a')

@@ -5,6 +5,7 @@ working disk, it has every acknowledged write, and each of the others completely
 """
 
 import contextlib
+from pathlib import Path
 
 import pytest
 
@@ -80,6 +81,19 @@ def test_a_server_ends_when_a_new_file_fails(writes, fault, file, code):
     assert writes.server.wait_for_exit() == code
     assert file + '.' in writes.server.log()[-3000:]
     writes.assert_kept()
+
+
+def test_a_header_that_does_not_fit_is_not_reported_as_a_deleted_log(ours):
+    server = Server(ours, {'txnLogSizeLimitInKb': '100'})
+    disk = Disk(server)
+    client = Client(server.start())
+    client.create('/large', bytes(150000))
+    wait_for(lambda: int(Path(server.data_dir, 'version-2/paddock.zxid').read_text()) == 2, 'the end of the first log',
+             ignore=(OSError, ValueError))
+    disk.fail('full', '/log.3')
+    assert client.call(1, w.CREATE, w.create('/next')) is None
+    assert server.wait_for_exit() == LOG_FAILED
+    assert 'cannot write the header' in server.log() and 'Data files are missing' not in server.log()
 
 
 def test_a_server_goes_on_without_a_snapshot_that_does_not_fit(writes):

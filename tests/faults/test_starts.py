@@ -58,6 +58,34 @@ def test_a_start_without_the_mount_of_the_log_is_refused(ours):
     assert read(server.start()) == written
 
 
+def test_logs_that_lack_their_beginning_are_not_recommended(ours):
+    server = Server(ours, NO_PURGE, split=True).start()
+    write(server, {'/a': b'1'})
+    write(server.restart(), {'/b': b'2'})
+    server.stop()
+    data_files.logs(server)[0].unlink()
+    shutil.rmtree(server.data_dir + '/version-2')
+    assert_refused(server, 'mount', 'zktool recover')
+    assert 'snapshot.trust.empty' not in server.log()
+
+
+def test_health_says_that_members_without_their_logs_have_no_vote(ours):
+    ensemble = Ensemble([ours] * 3)
+    for member in ensemble:
+        member.cfg['dataLogDir'] = member.home + '/logs'
+    write(ensemble.start().leader(), {'/a': b'1'})
+    ensemble.wait_for_same_zxid()
+    for member in ensemble:
+        member.stop()
+    for member in ensemble:
+        shutil.rmtree(member.home + '/logs/version-2')
+        Path(member.home, 'logs/initialize').touch()
+        member.launch()
+    ensemble[1].wait_for_log('If all members log this')
+    health = run(ours, 'health', ensemble[1].config_path, code=1).stdout
+    assert 'has no vote' in health and 'Start the servers' not in health
+
+
 def test_a_member_without_the_mount_of_its_snapshots_keeps_its_logs(ours):
     def files():
         return {file: file.stat().st_mtime_ns for top in (one.data_dir, log_dir) for file in Path(top).rglob('*')

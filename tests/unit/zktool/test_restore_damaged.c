@@ -23,6 +23,7 @@ static const char *put_aside(void)
         CU_ASSERT_EQUAL(apr_file_rename(join(dir, names[i]), join(dir, aside), zk_test_pool()),
                         APR_SUCCESS);
     }
+    (void)apr_file_remove(join(dir, "paddock.owner"), zk_test_pool());
     return dir;
 }
 
@@ -35,6 +36,7 @@ static void files_that_load_are_restored(void)
     contains(ran.out, "12 files were put aside, and they load: snapshot of zxid 0x4d and 15 "
                       "transactions, up to zxid 0x5c\n");
     CU_ASSERT_FALSE(zk_test_exists(join(dir, "log.4f")));
+    CU_ASSERT_FALSE(zk_test_exists(join(dir, "paddock.owner"))); /* a dry run writes nothing */
     ran = run_tool("", "restore-damaged", dir, NULL);
     CU_ASSERT_EQUAL(ran.code, ZK_TOOL_OK);
     contains(run_tool("", "check", dir, NULL).out, "up to zxid 0x5c\n");
