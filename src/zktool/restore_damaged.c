@@ -45,6 +45,8 @@ static int restore(const zk_tool_t *tool, const zk_store_options_t *options, boo
     if (dry_run) {
         zk_store_describe(&store, options, pool);
         rv = zk_file_find(store->snapshot_dir, pool, &note);
+        if (APR_STATUS_IS_ENOENT(rv))
+            zk_note(&note, rv, "directory '%s' is missing", store->snapshot_dir);
     } else {
         rv = zk_store_open(&store, options, pool, &note);
     }

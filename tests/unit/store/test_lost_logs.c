@@ -207,6 +207,8 @@ static apr_status_t run_with_owner(const char *text)
 static void only_complete_history_ids_of_the_same_server_are_compared(void)
 {
     CU_ASSERT_EQUAL(run("logs", 5), APR_SUCCESS);
+    CU_ASSERT_EQUAL(run_with_owner("7\nlogs x\nhistory 99 1 0\n"), APR_SUCCESS); /* the log continues snapshot.0 */
+    rename_entry("logs/version-2/log.1", "logs/version-2/log.2");
     CU_ASSERT_EQUAL(run_with_owner("7\r\nlogs x\r\nhistory 99 1 0\r\n"), ZK_E_CONFIG);
     CU_ASSERT_EQUAL(run_with_owner("7\nlogs x\nhistory 99 0 0\n"), ZK_E_CONFIG);
     CU_ASSERT_EQUAL(run_with_owner("7\nlogs x\nhistory 99 2 0\n"), APR_SUCCESS);
