@@ -110,15 +110,6 @@ apr_status_t zk_marker_read(zk_marker_t *marker, const char *dir, const char *na
     return row->policy == POLICY_FAIL || (row->policy == POLICY_NEEDS_READ && rv != ZK_E_CORRUPT) ? rv : APR_SUCCESS;
 }
 
-apr_status_t zk_marker_write_unsynced(const char *path, const char *text, apr_pool_t *scratch)
-{
-    apr_status_t rv = zk_file_write(path, zk_str(text), ZK_FILE_IN_PLACE | ZK_FILE_UNSYNCED, scratch, NULL);
-
-    if (APR_STATUS_IS_EACCES(rv)) /* left by another account, so replace it */
-        rv = zk_file_write(path, zk_str(text), ZK_FILE_UNSYNCED, scratch, NULL);
-    return rv;
-}
-
 void zk_markers_warn_of_damage(const zk_store_t *store, apr_pool_t *scratch)
 {
     zk_patience_t patience = zk_file_set_patience(ZK_PATIENCE_NONE);

@@ -17,9 +17,6 @@ typedef struct zk_marker {
  * the effect even if the policy tolerates it. */
 apr_status_t zk_marker_read(zk_marker_t *marker, const char *dir, const char *name, apr_pool_t *pool, zk_note_t *note);
 
-/* Create or replace the marker PATH with TEXT, without a sync. */
-apr_status_t zk_marker_write_unsynced(const char *path, const char *text, apr_pool_t *scratch);
-
 /* Log a warning for each damaged marker with which STORE can start. */
 void zk_markers_warn_of_damage(const zk_store_t *store, apr_pool_t *scratch);
 
