@@ -14,6 +14,10 @@ def _discard(operator, machine):
     operator.empty([machine], 'both', 'directory')
 
 
+def _directories(operator):
+    return [machine.cfg[key] for machine in operator.machines for key in machine.keys() if machine.directory(key).exists()]
+
+
 def _install(operator, kept, *sources):
     """Gives all servers the Data KEPT, which zktool must find in SOURCES."""
     target, is_ensemble = operator.new_path(), len(operator.machines) > 1
@@ -77,12 +81,13 @@ def _close_gap(operator, machine, path):
             log.unlink()
 
 
-def _give_a_vote(operator):
+def _recover_from_all(operator):
+    """Restores the ensemble from the directories of all members, or gives up if they have no usable data."""
     operator.stop(operator.machines)
-    if candidates := [machine for machine in operator.machines if any(map(zxid_of, machine.snapshots()))
-                      and 'Unable to load database' not in machine.output()]:
-        newest = max(candidates, key=lambda machine: zxid_of(machine.snapshots()[-1]))
-        (newest.directory('dataDir') / 'paddock.novote').unlink(missing_ok=True)
+    sources = _directories(operator)
+    if operator.run(operator.build.tool, 'recover', *sources, code=None).returncode == 0:
+        certain = set().union(*(machine.data.certain for machine in operator.machines))
+        _install(operator, Data(certain, operator.possible()), *sources)
     else:
         for machine in operator.machines:
             machine.remove('both', 'directory')
@@ -112,13 +117,11 @@ def follow(operator, machine):
         raise Finding(f'{machine} exits without advice: {output[-600:]}')
     if 'Refusal: ' in machine.srvr():
         return 'different histories' if _choose_history(operator, machine) else None
-    if found := re.findall(r'empty version-2 of server ([\d, ]+)', machine.log_since(operator.read_up_to[machine])):
-        for other in operator.select(re.sub(r'\D', '', found[-1])):
-            operator.stop([other])
-            other.remove('both', 'files')
+    if "Stop all members, and run 'zktool recover'" in machine.log_since(operator.read_up_to[machine]):
+        _recover_from_all(operator)
         return 'damaged majority'
     if all('If all members log this' in other.output().rpartition('Getting a')[2] for other in operator.machines):
-        _give_a_vote(operator)
+        _recover_from_all(operator)
         return 'no member has a vote'
     return None
 
@@ -156,6 +159,4 @@ def rescue(operator):
     else:
         possible = operator.possible().union(*(machine.opened.possible for machine in damaged))
         operator.stop(operator.machines)
-        remaining = [machine.cfg[key] for machine in operator.machines for key in machine.keys()
-                     if machine.directory(key).exists()]
-        _install(operator, Data(operator.ledger.acknowledged, possible), *backups, *remaining)
+        _install(operator, Data(operator.ledger.acknowledged, possible), *backups, *_directories(operator))

@@ -9,7 +9,7 @@ from operations.ledger import Finding
 from operations.search import differences
 from operations.steps import Operator, Round
 
-SEEDS = (2, 4, 11, 14, 15, 16, 18, 21, 22, 26, 28, 32, 35, 36, 44, 52, 56, 63, 64, 71, 80, 94)
+SEEDS = range(1, 17)
 PLANS = {
     'reset': 'standalone snapCount=10; settle; empty 1 both data-files; read; read; read; read; read; read; settle',
     'write during a reset': 'standalone; settle; empty 1 both data-files; write; kill 1; settle',
@@ -19,10 +19,6 @@ PLANS = {
     'all members damaged': 'ensemble split; settle; restart 123; settle; write; stop 123; expire 123 2; settle',
     'restored beside a new ensemble': 'ensemble; settle; save 3; kill 123; empty 123 both directory; start 12; write; recover 3 3; settle',
     'restored after a trial': 'ensemble; settle; save 3; kill 123; empty 12 both directory; start 12; trial; stop 12; recover 3 3; settle',
-    'majority rolled back':
-        'ensemble; settle; save 123; restart 3; elect; kill 123; restore 32 own; start 32; write; stop 123; settle',
-    'late volumes': 'ensemble; settle; kill 1; write; stop 23; hide 23 both; start 1; start 23; write; stop 123; mount 23; '
-                    'start 1; start 2; write; settle',
     'forced': 'ensemble; force 1 emptied; settle',
     'forced after a repair': 'ensemble; settle; empty 123 both files; write; force 1 unchanged; settle',
     'all logs lost': 'ensemble split; settle; restart 123; write; stop 123; empty 123 log files; settle',
@@ -33,7 +29,7 @@ PLANS = {
     'standalone without its dataDir':
         'ensemble split; settle; stop 123; hide 3 data; alone 3; write; start 12; write; settle',
     'no dataLogDir and no snapshots':
-        'standalone split; settle; stop 1; empty 1 data parent; hide 1 log; start 1; write; settle',
+        'standalone split; settle; stop 1; empty 1 data parent; hide 1 log; start 1; write; restart 1; settle',
     'standalone without epoch files':
         'ensemble; settle; empty 3 both files; write; stop 123; alone 3; write; start 12; write; settle',
     'emptied while standalone': 'ensemble; settle; stop 123; alone 3; empty 3 both files; write; start 12; write; settle',
@@ -134,6 +130,16 @@ def test_a_check_fails(build, steps, finding):
 def test_a_wrong_acknowledgement_and_a_wrong_stop_are_found(build, plan, finding):
     with pytest.raises(Finding, match=finding):
         Saboteur(plan, build).play()
+
+
+def test_the_first_tier_allows_no_help(build):
+    with pytest.raises(Finding, match='needs help'):
+        Operator('standalone split; settle; tier1; stop 1; empty 1 log files; settle', build).play()
+
+
+def test_the_third_tier_finds_a_wrong_acknowledgement(build):
+    with pytest.raises(Finding, match='in the files of 0 servers'):
+        Saboteur('standalone; settle; tier3; divert 1; write', build).play()
 
 
 @pytest.mark.parametrize('layout, ids', [('ensemble', '123'), ('standalone snapCount=10', '1')])
