@@ -7,6 +7,9 @@
 
 #include <stddef.h>
 
+/* About the most that is prepared for a tree: two blocks each of cells, slots and buckets. */
+#define ZK_MEMORY_AHEAD_BYTES (40 << 20)
+
 /* Until zk_memory_ahead_end, blocks that the calling thread gets from zk_malloc_large may have been prepared.  The
  * other thread is started only when the caller has taken several megabytes. */
 void zk_memory_ahead_begin(void);

@@ -6,6 +6,7 @@
 
 #include <apr_strings.h>
 
+#include "base/budget.h"
 #include "base/log.h"
 #include "base/memory_ahead.h"
 #include "base/plat.h"
@@ -200,7 +201,8 @@ apr_status_t zk_load_watched(zk_store_t *store, zk_replica_t *replica, zk_source
 
     apr_pool_create_ex(&scratch, NULL, zk_pool_abort, NULL);
     loader.scratch = scratch;
-    zk_memory_ahead_begin();
+    if (zk_budget_least_bytes(ZK_BUDGET_CONNECTIONS) >= ZK_MEMORY_AHEAD_BYTES) /* unused during a load */
+        zk_memory_ahead_begin();
     rv = zk_store_load(store, &sink, &loaded, scratch, note);
     zk_memory_ahead_end();
     if (rv == APR_SUCCESS) {
