@@ -40,6 +40,8 @@ def pytest_addoption(parser):
     add('--together', action='store_true',
         help='the conformance and ensemble tests, with TLS, SASL, ioThreads=2, archive and audit on')
     add('--rounds', type=int, metavar='N', help='how often tests disrupt a leader in each way')
+    add('--seeds', metavar='FIRST..LAST', help='the seeds of tests/budget/test_sizes.py')
+    add('--scale', type=int, default=1, metavar='N', help='multiply the memory limit of that test by N')
     add('--minutes', type=float, default=20, metavar='N',
         help='the duration of long tests that repeat or watch (default: 20)')
     add('--zookeeper', action='store_true', help='run tests/applications and tests/upstream on ZooKeeper, for comparison')

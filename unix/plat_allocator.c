@@ -1,4 +1,4 @@
-/* plat_allocator.c -- keeps the allocator from holding on to free memory.
+/* plat_allocator.c -- maps pages, and keeps the allocator from holding on to free memory.
  *
  * glibc gives each thread a heap of its own, which only that thread uses again, and it puts blocks of up to 32 MB
  * there.  Each heap then keeps the most that its thread ever had, and together they exceed what was ever in use. */
@@ -9,9 +9,27 @@
 
 #include "base/status.h"
 
+size_t plat_allocator_page_bytes(void)
+{
+    return (size_t)sysconf(_SC_PAGESIZE);
+}
+
+void *plat_allocator_map(size_t size)
+{
+    void *memory = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANON, -1, 0);
+
+    return memory == MAP_FAILED ? NULL : memory;
+}
+
+void plat_allocator_unmap(void *memory, size_t size)
+{
+    if (munmap(memory, size) != 0) /* splitting the mapping would exceed vm.max_map_count */
+        plat_allocator_discard(memory, size);
+}
+
 void plat_allocator_discard(void *memory, size_t size)
 {
-    size_t page = (size_t)sysconf(_SC_PAGESIZE), skipped = (page - (uintptr_t)memory % page) % page;
+    size_t page = plat_allocator_page_bytes(), skipped = (page - (uintptr_t)memory % page) % page;
 
     if (size >= skipped + page)
         madvise((char *)memory + skipped, (size - skipped) / page * page, MADV_DONTNEED);

@@ -19,6 +19,7 @@ zk_blob_t *zk_blob_create(size_t size)
 
     ZK_ASSERT(size < SIZE_LIMIT);
     blob = zk_malloc(sizeof(*blob) + size);
+    blob->home = NULL;
     blob->references = 1;
     blob->size = (uint32_t)size;
     return blob;
@@ -59,5 +60,8 @@ void zk_blob_release(zk_blob_t *blob)
     if (apr_atomic_dec32(&blob->references) != 0)
         return;
     ZK_ORDER_ACQUIRE(&blob->references);
-    zk_free(blob);
+    if (blob->home != NULL)
+        blob->home->leave(blob->home);
+    else
+        zk_free(blob);
 }

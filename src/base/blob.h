@@ -11,8 +11,14 @@
 #include <stddef.h>
 #include <stdint.h>
 
+/* Memory that does not come from malloc, and holds blobs. */
+typedef struct zk_blob_home {
+    void (*leave)(struct zk_blob_home *home); /* frees a blob; called on the thread of its last release */
+} zk_blob_home_t;
+
 typedef struct zk_blob {
-    uint32_t references; /* changed only by zk_blob_hold and zk_blob_release */
+    zk_blob_home_t *home; /* NULL: from malloc.  Only the last release reads it */
+    uint32_t references;  /* changed only by zk_blob_hold and zk_blob_release */
     uint32_t size;
     uint8_t bytes[];
 } zk_blob_t;

@@ -1,4 +1,4 @@
-/* plat_allocator.h -- keeps the system's allocator from holding on to free memory; see plat.h for the rules. */
+/* plat_allocator.h -- maps pages, and keeps the system's allocator from holding on to free memory; see plat.h for the rules. */
 #ifndef ZK_BASE_PLAT_ALLOCATOR_H
 #define ZK_BASE_PLAT_ALLOCATOR_H
 
@@ -18,5 +18,14 @@ void plat_allocator_merge(void);
 
 /* Return the whole pages within SIZE bytes at MEMORY to the system.  They stay allocated, with undefined content. */
 void plat_allocator_discard(void *memory, size_t size);
+
+/* The size of a page. */
+size_t plat_allocator_page_bytes(void);
+
+/* Allocate SIZE bytes, a number of whole pages, without malloc.  NULL: the system refuses. */
+void *plat_allocator_map(size_t size);
+
+/* Free some or all of the pages from one call of plat_allocator_map.  Any thread may call this. */
+void plat_allocator_unmap(void *memory, size_t size);
 
 #endif

@@ -76,6 +76,7 @@ void zk_recovery_make_tree(zk_replica_t *replica)
     replica->tree = zk_tree_create(&options);
     zk_tree_listen(replica->tree, &listener);
     zk_kept_lists_limit(replica->tree, replica->options.limits.kept_bytes);
+    zk_tree_limit_memory(replica->tree, replica->options.limits.tree_bytes);
 }
 
 /* ---- loading ---- */

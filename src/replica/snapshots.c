@@ -238,12 +238,14 @@ void zk_snapshots_replayed(zk_replica_t *replica, size_t bytes)
 
 static bool exceed_limit(const zk_replica_t *replica, int64_t images)
 {
-    int64_t max = replica->options.limits.tree_bytes, used;
+    int64_t max = replica->options.limits.tree_bytes, extra;
+    zk_tree_memory_t memory;
 
-    if (max <= 0 || images <= max / 4)
+    if (max <= 0 || images <= max / 8)
         return false;
-    used = zk_tree_memory(replica->tree).used_bytes;
-    return images > used / 4 && used + images - max / 4 > max;
+    memory = zk_tree_memory(replica->tree);
+    extra = images + memory.idle_bytes;
+    return extra > max / 4 && extra > memory.used_bytes / 4 && memory.used_bytes + extra - max / 4 > max;
 }
 
 /* A snapshot whose disk stalls keeps the old image of every znode that changes, up to a second tree.  The log has

@@ -439,8 +439,8 @@ static zk_code_t apply_multi(zk_tree_t *tree, const zk_txn_header_t *header,
     return result;
 }
 
-zk_code_t zk_tree_apply_op(zk_tree_t *tree, const zk_txn_header_t *header, int32_t type,
-                           const zk_txn_body_t *body, zk_arena_t *arena)
+static zk_code_t apply_op(zk_tree_t *tree, const zk_txn_header_t *header, int32_t type, const zk_txn_body_t *body,
+                          zk_arena_t *arena)
 {
     ZK_ASSERT(tree->root != NULL);
     switch (type) {
@@ -471,6 +471,15 @@ zk_code_t zk_tree_apply_op(zk_tree_t *tree, const zk_txn_header_t *header, int32
     default: /* check, types of a newer server: the tree does not change */
         return ZK_CODE_OK;
     }
+}
+
+zk_code_t zk_tree_apply_op(zk_tree_t *tree, const zk_txn_header_t *header, int32_t type,
+                           const zk_txn_body_t *body, zk_arena_t *arena)
+{
+    zk_code_t code = apply_op(tree, header, type, body, arena);
+
+    zk_tree_bound_memory(tree);
+    return code;
 }
 
 void zk_tree_applied(zk_tree_t *tree, int64_t zxid)

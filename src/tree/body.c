@@ -112,22 +112,23 @@ static bool is_apart(zk_str_t data)
 
 static uint8_t *make_piece(zk_cells_t *cells, size_t size)
 {
+    zk_blob_t *blob;
+
     if (size < ZK_SHARED_DATA_BYTES_MIN)
         return zk_cells_alloc(cells, size);
-    cells->large_bytes += zk_cells_bytes_of(size);
-    return zk_blob_create(size)->bytes;
+    blob = zk_cells_alloc(cells, sizeof(*blob) + size);
+    *blob = (zk_blob_t){.references = 1, .size = (uint32_t)size};
+    return blob->bytes;
 }
 
 static void free_piece(zk_cells_t *cells, zk_str_t data)
 {
     zk_blob_t *blob = zk_data_blob(data);
 
-    if (blob == NULL) {
+    if (blob != NULL)
+        zk_segments_free_blob(&cells->large, blob);
+    else
         zk_cells_free(cells, (char *)data.data, zk_str_size(data));
-        return;
-    }
-    cells->large_bytes -= zk_cells_bytes_of(blob->size);
-    zk_blob_release(blob);
 }
 
 /* Write DATA into a body with room for them, where no other data need be freed. */
@@ -385,12 +386,30 @@ zk_body_t *zk_body_move(zk_cells_t *cells, zk_body_t *body)
     return zk_cells_move(cells, body, size_of(body));
 }
 
+zk_body_t *zk_body_move_large(zk_cells_t *cells, zk_body_t *body, const void *piece)
+{
+    zk_str_t data = zk_body_data(body);
+    size_t size = size_of(body);
+    zk_body_t *moved;
+
+    if (piece != body) {
+        ZK_ASSERT(piece == data.data || piece == zk_data_blob(data));
+        put_data(cells, body, data);
+        free_piece(cells, data);
+        return body;
+    }
+    moved = memcpy(zk_cells_alloc(cells, size), body, size);
+    zk_cells_free(cells, body, size);
+    return moved;
+}
+
 int64_t zk_body_memory(const zk_body_t *body)
 {
     int64_t bytes = zk_cells_bytes_of(size_of(body));
+    zk_str_t data = zk_body_data(body);
 
     if ((body->parts & ZK_BODY_DATA_APART) != 0)
-        bytes += zk_cells_bytes_of(zk_str_size(zk_body_data(body)));
+        bytes += zk_cells_bytes_of(zk_str_size(data) + (zk_data_blob(data) != NULL ? sizeof(zk_blob_t) : 0));
     if ((body->parts & ZK_BODY_CHANGE_APART) != 0)
         bytes += zk_cells_bytes_of(CHANGE_APART_BYTES);
     return bytes;

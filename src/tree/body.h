@@ -67,6 +67,9 @@ void zk_body_free(zk_cells_t *cells, zk_body_t *body);
 /* Pass BODY and its pieces to zk_cells_move.  Returns its address. */
 zk_body_t *zk_body_move(zk_cells_t *cells, zk_body_t *body);
 
+/* Replace PIECE, which is in a segment and is BODY or holds its data, with a copy.  Returns the address of BODY. */
+zk_body_t *zk_body_move_large(zk_cells_t *cells, zk_body_t *body, const void *piece);
+
 /* The memory of BODY and of its pieces. */
 int64_t zk_body_memory(const zk_body_t *body);
 

@@ -18,10 +18,7 @@
 
 #define PAGE_BYTES ((size_t)16 * 1024)
 #define SMALL_BLOCKS 8u
-#define MALLOC_BYTES 16 /* that it adds to a piece */
 #define SPARE_PAGES_MAX 256u
-#define TRIM_BYTES_MIN (INT64_C(16) << 20)
-#define TRIM_BYTES_MAX (INT64_C(64) << 20)
 
 struct zk_cell_page {
     zk_cell_page_t *next;
@@ -150,23 +147,6 @@ static void close_page(zk_cells_t *cells, zk_cell_page_t *page)
     plat_allocator_discard(page, PAGE_BYTES);
 }
 
-/* Trims malloc's heap whenever a quarter of the large pieces is gone, but in parts that take milliseconds. */
-static void free_large(zk_cells_t *cells, void *piece, size_t size)
-{
-    int64_t freed_bytes;
-
-    if (cells->large_peak_bytes < cells->large_bytes)
-        cells->large_peak_bytes = cells->large_bytes;
-    cells->large_bytes -= (int64_t)size + MALLOC_BYTES;
-    zk_free(piece);
-    freed_bytes = cells->large_peak_bytes - cells->large_bytes;
-    if (cells->keeps_memory || freed_bytes < TRIM_BYTES_MIN ||
-        (freed_bytes < cells->large_peak_bytes / 4 && freed_bytes < TRIM_BYTES_MAX))
-        return;
-    cells->large_peak_bytes = cells->large_bytes;
-    plat_allocator_trim();
-}
-
 static zk_cell_page_t *open_page(zk_cells_t *cells, unsigned class_number)
 {
     zk_cell_page_t *page = take_page(cells);
@@ -184,7 +164,7 @@ static zk_cell_page_t *open_page(zk_cells_t *cells, unsigned class_number)
 
 int64_t zk_cells_bytes_of(size_t size)
 {
-    return size > ZK_CELL_BYTES_MAX ? (int64_t)size + MALLOC_BYTES : ((int64_t)class_of(size) + 1) * 8;
+    return size > ZK_CELL_BYTES_MAX ? zk_segments_bytes_of(size) : ((int64_t)class_of(size) + 1) * 8;
 }
 
 void *zk_cells_alloc(zk_cells_t *cells, size_t size)
@@ -193,10 +173,8 @@ void *zk_cells_alloc(zk_cells_t *cells, size_t size)
     zk_cell_page_t *page;
     uint8_t *cell;
 
-    if (size > ZK_CELL_BYTES_MAX) {
-        cells->large_bytes += (int64_t)size + MALLOC_BYTES;
-        return zk_malloc(size);
-    }
+    if (size > ZK_CELL_BYTES_MAX)
+        return zk_segments_alloc(&cells->large, size, cells->owner);
     cells->cells_bytes += ((int64_t)class_number + 1) * 8;
     page = cells->partial[class_number];
     if (page == NULL)
@@ -234,7 +212,7 @@ void zk_cells_free(zk_cells_t *cells, void *piece, size_t size)
     if (piece == NULL)
         return;
     if (size > ZK_CELL_BYTES_MAX) {
-        free_large(cells, piece, size);
+        zk_segments_free(&cells->large, piece);
         return;
     }
     cells->cells_bytes -= ((int64_t)class_number + 1) * 8;
@@ -348,6 +326,7 @@ void zk_cells_clear(zk_cells_t *cells)
     zk_cells_free_retired(cells);
     for (uint32_t i = 0; i < cells->blocks_count; i++)
         free_block((zk_cell_block_t){cells->blocks[i], pages_of_block(i)});
+    zk_segments_clear(&cells->large);
     zk_free(cells->blocks);
     zk_free(cells->discarded);
     memset(cells, 0, sizeof(*cells));

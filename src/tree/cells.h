@@ -3,14 +3,16 @@
  * A million znodes have a million small pieces, and malloc would add 8 to 23 bytes to each.  Here a
  * page of 16 KB holds cells of one size; its address gives the page, so a cell has no header.  A
  * page without live cells can be used for any other size.  Pages are allocated in blocks, and the memory of most
- * empty pages returns to the system.  Pieces above ZK_CELL_BYTES_MAX come from malloc, so they can use the memory of
- * small ones only after a compaction has freed whole blocks (memory.c). */
+ * empty pages returns to the system.  Pieces above ZK_CELL_BYTES_MAX are in segments (segments.h), so they can use the
+ * memory of small ones only after a compaction has freed whole blocks (memory.c). */
 #ifndef ZK_TREE_CELLS_H
 #define ZK_TREE_CELLS_H
 
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+
+#include "tree/segments.h"
 
 #define ZK_CELL_BYTES_MAX 512
 #define ZK_CELL_CLASSES (ZK_CELL_BYTES_MAX / 8)
@@ -32,9 +34,10 @@ typedef struct zk_cells {
     zk_cell_block_t *retired; /* blocks that are being emptied, by address; their pages are in no list */
     uint32_t retired_count;
     uint32_t retired_pages, retired_live_pages;
-    bool keeps_memory;        /* nothing is returned to the system */
-    int64_t large_peak_bytes; /* since malloc's heap was last trimmed */
-    int64_t cells_bytes, large_bytes; /* of live pieces: in pages, and from malloc */
+    bool keeps_memory;   /* no page is returned to the system */
+    int64_t cells_bytes; /* of live pieces in pages */
+    zk_segments_t large; /* the pieces above ZK_CELL_BYTES_MAX */
+    uint32_t owner;      /* the slot of the znode that the next pieces belong to */
 } zk_cells_t;
 
 /* Allocate SIZE bytes, aligned for 64-bit numbers, with undefined content; size 0 returns a piece
@@ -54,7 +57,8 @@ void zk_cells_free(zk_cells_t *cells, void *piece, size_t size);
 int64_t zk_cells_idle_bytes(const zk_cells_t *cells);
 
 /* Move PIECE of SIZE bytes out of a retired block or, if there are none, out of a partly filled page.  Returns its
- * address.  Once all pieces have been passed here, those blocks are empty, or each class has only one such page. */
+ * address.  Once all pieces have been passed here, those blocks are empty, or each class has only one such page.
+ * A piece above the maximum stays where it is. */
 void *zk_cells_move(zk_cells_t *cells, void *piece, size_t size);
 
 /* Retire the blocks that the pages in use do not need.  Nothing is allocated in them any more. */

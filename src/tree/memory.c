@@ -1,25 +1,51 @@
-/* memory.c -- measures the memory of the znodes, and compacts it.
+/* memory.c -- measures the memory of the znodes, and keeps it within its bound by compaction.
  *
- * A compaction makes two passes over the slots.  The first fills the gaps in pages, and the second empties the blocks
- * that are no longer needed.  Neither needs additional memory. */
+ * Cells are compacted in two passes over the slots.  The first fills the gaps in pages, and the second empties the
+ * blocks that are no longer needed.  Segments are emptied one at a time.  Neither needs more than one new segment.
+ *
+ * Normally the server compacts in short steps between requests.  It can fall behind, and takes no steps during a
+ * replay.  So an operation that takes the tree an eighth above its limit compacts the tree itself.  Segments then cost
+ * it a few times the bytes that it has written.  Cells free their blocks only after both passes, so a leader counts
+ * their gaps toward the limit, and rejects writes before any server has to wait for those passes. */
+#include "base/plat_allocator.h"
 #include "tree/znode.h"
 
 enum {
-    STEP_SLOTS = 2048,                   /* a step of the compaction takes less than a millisecond */
+    STEP_SLOTS = 2048, /* a step of the compaction takes less than a millisecond */
+    STEP_BYTES = 256 * 1024,
     OPEN_PAGES_BYTES = 1024 * 1024,      /* each size of cells has a page that is being filled */
+    SEGMENT_GAPS_BYTES = 1024 * 1024,    /* less is not worth a compaction */
+    TRIM_BYTES_MIN = 16 * 1024 * 1024,   /* of growth between two trims */
     SLOT_BYTES = sizeof(zk_znode_t) + 8, /* and its part of the index */
     ENTRY_BYTES = 64                     /* in the map of a session's ephemerals, or of the reaper */
 };
 
-zk_tree_memory_t zk_tree_memory(const zk_tree_t *tree)
+static int64_t greater(int64_t a, int64_t b)
+{
+    return a > b ? a : b;
+}
+
+/* ---- measuring ---- */
+
+static int64_t used_bytes(const zk_tree_t *tree)
 {
     const zk_cells_t *cells = &tree->slab.bodies;
     int64_t entries = tree->ephemerals_count + (int64_t)zk_map64_count(&tree->reaped);
 
-    return (zk_tree_memory_t){
-        .used_bytes = cells->cells_bytes + cells->large_bytes + zk_tree_count(tree) * SLOT_BYTES +
-                      entries * ENTRY_BYTES + zk_acl_table_bytes(tree->acls) + tree->sorted_bytes,
-        .idle_bytes = zk_cells_idle_bytes(cells)};
+    return cells->cells_bytes + cells->large.live_bytes + zk_tree_count(tree) * SLOT_BYTES + entries * ENTRY_BYTES +
+           zk_acl_table_bytes(tree->acls) + tree->sorted_bytes;
+}
+
+/* The idle memory that only small znodes can use.  Slots never move, so a free one stays until a new znode takes it. */
+static int64_t small_idle_bytes(const zk_tree_t *tree)
+{
+    return zk_cells_idle_bytes(&tree->slab.bodies) + greater(tree->slab.used - zk_tree_count(tree), 0) * SLOT_BYTES;
+}
+
+zk_tree_memory_t zk_tree_memory(const zk_tree_t *tree)
+{
+    return (zk_tree_memory_t){.used_bytes = used_bytes(tree),
+                              .idle_bytes = small_idle_bytes(tree) + tree->slab.bodies.large.gap_bytes};
 }
 
 int64_t zk_znode_memory(const zk_znode_t *znode)
@@ -29,10 +55,9 @@ int64_t zk_znode_memory(const zk_znode_t *znode)
 
 int64_t zk_tree_counted_bytes(const zk_tree_t *tree, int64_t bytes_max)
 {
-    zk_tree_memory_t memory = zk_tree_memory(tree);
-    int64_t excess = memory.idle_bytes - OPEN_PAGES_BYTES - bytes_max / 8;
+    int64_t excess = small_idle_bytes(tree) - OPEN_PAGES_BYTES - bytes_max / 16;
 
-    return memory.used_bytes + (excess > 0 && bytes_max > 0 ? excess : 0);
+    return used_bytes(tree) + (excess > 0 && bytes_max > 0 ? excess : 0);
 }
 
 bool zk_tree_has_room(const zk_tree_t *tree, int64_t bytes_max)
@@ -40,16 +65,24 @@ bool zk_tree_has_room(const zk_tree_t *tree, int64_t bytes_max)
     return zk_tree_counted_bytes(tree, bytes_max) < bytes_max;
 }
 
-/* Full pages waste less than a sixteenth of their cells, so a compaction always gets below this threshold. */
-bool zk_tree_needs_compaction(const zk_tree_t *tree, int64_t bytes_max)
+void zk_tree_limit_memory(zk_tree_t *tree, int64_t bytes_max)
 {
-    const zk_cells_t *cells = &tree->slab.bodies;
-    int64_t bytes = cells->cells_bytes > bytes_max ? cells->cells_bytes : bytes_max;
-
-    return tree->slab.next_moved != 0 || (bytes_max > 0 && zk_cells_idle_bytes(cells) > OPEN_PAGES_BYTES + bytes / 16);
+    tree->bytes_max = bytes_max;
 }
 
-void zk_tree_compact(zk_tree_t *tree)
+/* ---- cells ---- */
+
+/* Full pages waste less than a sixteenth of their cells, so a compaction always gets below this threshold. */
+static bool cells_need_compaction(const zk_tree_t *tree)
+{
+    const zk_cells_t *cells = &tree->slab.bodies;
+
+    return tree->slab.next_moved != 0 ||
+           (tree->bytes_max > 0 &&
+            zk_cells_idle_bytes(cells) > OPEN_PAGES_BYTES + greater(cells->cells_bytes, tree->bytes_max) / 16);
+}
+
+static void compact_cells(zk_tree_t *tree)
 {
     zk_znode_slab_t *slab = &tree->slab;
 
@@ -66,4 +99,98 @@ void zk_tree_compact(zk_tree_t *tree)
     else
         zk_cells_free_retired(&slab->bodies);
     slab->next_moved = slab->bodies.retired_count > 0 ? 1 : 0;
+}
+
+/* ---- segments ---- */
+
+/* Are the gaps in segments more than the pieces divided by DIVISOR? */
+static bool segment_gaps_exceed(const zk_tree_t *tree, int divisor)
+{
+    const zk_segments_t *large = &tree->slab.bodies.large;
+
+    return (large->gap_bytes - SEGMENT_GAPS_BYTES) * divisor > large->live_bytes;
+}
+
+/* Do gaps take the tree above its limit, by more than the limit divided by DIVISOR?  A tree that is larger than its
+ * limit is measured against its own size. */
+static bool is_above_limit(const zk_tree_t *tree, int divisor)
+{
+    zk_tree_memory_t memory = zk_tree_memory(tree);
+    int64_t limit = greater(tree->bytes_max, memory.used_bytes);
+
+    return tree->bytes_max > 0 &&
+           (memory.used_bytes + memory.idle_bytes - limit - OPEN_PAGES_BYTES - SEGMENT_GAPS_BYTES) * divisor > limit;
+}
+
+/* The more gaps are tolerated, the less is copied to free them. */
+static bool segments_need_compaction(const zk_tree_t *tree)
+{
+    return segment_gaps_exceed(tree, 4) || (segment_gaps_exceed(tree, 32) && is_above_limit(tree, 16));
+}
+
+static void compact_segments(zk_tree_t *tree)
+{
+    zk_segments_t *large = &tree->slab.bodies.large;
+    int64_t moved_bytes = 0;
+
+    do {
+        uint32_t slot;
+        const void *piece = zk_segments_next_to_move(large, &slot);
+        zk_znode_t *znode = zk_znode_at(tree, slot);
+
+        znode->body = zk_body_move_large(zk_znode_cells(tree, znode), znode->body, piece);
+        moved_bytes += zk_body_memory(znode->body);
+    } while (moved_bytes < STEP_BYTES && large->emptied != NULL);
+}
+
+/* ---- both ---- */
+
+bool zk_tree_needs_compaction(const zk_tree_t *tree)
+{
+    return cells_need_compaction(tree) || segments_need_compaction(tree);
+}
+
+void zk_tree_compact(zk_tree_t *tree)
+{
+    if (cells_need_compaction(tree))
+        compact_cells(tree);
+    if (segments_need_compaction(tree))
+        compact_segments(tree);
+}
+
+/* Buffers and ACLs leave free memory in malloc's heap, which a growing tree cannot use until the system has it back. */
+static void trim_heap_after_growth(zk_tree_t *tree, int64_t used)
+{
+    if (used < tree->least_bytes)
+        tree->least_bytes = used;
+    if (used - tree->least_bytes < greater(tree->bytes_max / 16, TRIM_BYTES_MIN))
+        return;
+    tree->least_bytes = used;
+    plat_allocator_trim();
+}
+
+void zk_tree_bound_memory(zk_tree_t *tree)
+{
+    const int64_t before = tree->held_bytes;
+    zk_tree_memory_t memory;
+
+    while (segment_gaps_exceed(tree, 2))
+        compact_segments(tree);
+    if (tree->bytes_max <= 0)
+        return;
+    memory = zk_tree_memory(tree);
+    trim_heap_after_growth(tree, memory.used_bytes);
+    tree->held_bytes = memory.used_bytes + memory.idle_bytes;
+    if (tree->held_bytes <= before || tree->held_bytes <= tree->bytes_max)
+        return;
+    while (is_above_limit(tree, 8)) {
+        if (segment_gaps_exceed(tree, 32))
+            compact_segments(tree);
+        else if (cells_need_compaction(tree))
+            compact_cells(tree);
+        else
+            break; /* the rest is in free slots */
+    }
+    memory = zk_tree_memory(tree);
+    tree->held_bytes = memory.used_bytes + memory.idle_bytes;
 }

@@ -128,16 +128,19 @@ int64_t zk_tree_approximate_bytes(const zk_tree_t *tree); /* paths + data */
 /* The memory of the znodes, with their ACLs. */
 typedef struct zk_tree_memory {
     int64_t used_bytes;
-    int64_t idle_bytes; /* left by small znodes that are gone, and of use to small ones only */
+    int64_t idle_bytes; /* gaps, and the slots of deleted znodes */
 } zk_tree_memory_t;
 zk_tree_memory_t zk_tree_memory(const zk_tree_t *tree);
 /* The part of `used_bytes` that is ZNODE's: all but its ACL, which it shares. */
 int64_t zk_znode_memory(const zk_znode_t *znode);
-/* The memory that counts toward the limit BYTES_MAX: all that is used, and what is idle above an eighth of it. */
+/* The memory that counts toward the limit BYTES_MAX: all that is used, and the free slots and gaps between small
+ * znodes above a sixteenth of it. */
 int64_t zk_tree_counted_bytes(const zk_tree_t *tree, int64_t bytes_max);
 bool zk_tree_has_room(const zk_tree_t *tree, int64_t bytes_max);
-/* Is a compaction running, or is so much memory idle that it could soon count toward BYTES_MAX? */
-bool zk_tree_needs_compaction(const zk_tree_t *tree, int64_t bytes_max);
+/* Set the limit (0: none).  From now on each operation compacts the tree if gaps take it an eighth above BYTES_MAX. */
+void zk_tree_limit_memory(zk_tree_t *tree, int64_t bytes_max);
+/* Is a compaction running, or are there so many gaps that one should begin? */
+bool zk_tree_needs_compaction(const zk_tree_t *tree);
 /* Take one step to free idle memory.  Like a change, it invalidates views of names and data. */
 void zk_tree_compact(zk_tree_t *tree);
 

@@ -40,13 +40,13 @@ zk_str_t zk_znode_data(const zk_znode_t *znode)
 
 void zk_znode_change(zk_tree_t *tree, zk_znode_t *znode, const zk_str_t *data, const zk_stat_persisted_t *stat)
 {
-    znode->body = zk_body_change(&tree->slab.bodies, znode->body, data, stat);
+    znode->body = zk_body_change(zk_znode_cells(tree, znode), znode->body, data, stat);
     note_sequence(tree, znode, stat);
 }
 
 void zk_znode_set_acl(zk_tree_t *tree, zk_znode_t *znode, uint32_t acl)
 {
-    znode->body = zk_body_set_acl(&tree->slab.bodies, znode->body, acl);
+    znode->body = zk_body_set_acl(zk_znode_cells(tree, znode), znode->body, acl);
 }
 
 /* ---- slots ---- */
@@ -118,7 +118,7 @@ zk_znode_t *zk_znode_create(zk_tree_t *tree, zk_str_t name, zk_str_t data, uint3
 {
     zk_znode_t *znode = zk_znode_at(tree, take_slot(tree));
 
-    *znode = (zk_znode_t){.body = zk_body_create(&tree->slab.bodies, name, data, acl, stat)};
+    *znode = (zk_znode_t){.body = zk_body_create(zk_znode_cells(tree, znode), name, data, acl, stat)};
     note_sequence(tree, znode, stat);
     return znode;
 }
@@ -156,7 +156,7 @@ void zk_znode_slab_clear(zk_tree_t *tree)
 
 static void set_first_child(zk_tree_t *tree, zk_znode_t *parent, uint32_t slot)
 {
-    parent->body = zk_body_set_first_child(&tree->slab.bodies, parent->body, slot);
+    parent->body = zk_body_set_first_child(zk_znode_cells(tree, parent), parent->body, slot);
 }
 
 void zk_znode_link(zk_tree_t *tree, zk_znode_t *parent, zk_znode_t *child)

@@ -97,6 +97,9 @@ struct zk_tree {
     zk_znode_index_t index;
     zk_znode_t *root; /* NULL between load_begin and the load of the root */
     int64_t approximate_bytes;
+    int64_t bytes_max;   /* the memory limit; 0: none */
+    int64_t held_bytes;  /* used and idle memory after the last operation */
+    int64_t least_bytes; /* the least memory that znodes have used since malloc's heap was trimmed */
     uint64_t digest;
     int64_t last_zxid;
     zk_map64_t owners; /* session id -> zk_ephemeral_set_t */
@@ -145,6 +148,13 @@ static inline uint32_t zk_znode_slot(const zk_znode_t *znode)
 static inline zk_tree_t *zk_znode_tree(const zk_znode_t *znode)
 {
     return zk_znode_chunk(znode)->own.tree;
+}
+
+/* The allocator for the pieces of ZNODE. */
+static inline zk_cells_t *zk_znode_cells(zk_tree_t *tree, const zk_znode_t *znode)
+{
+    tree->slab.bodies.owner = zk_znode_slot(znode);
+    return &tree->slab.bodies;
 }
 
 /* A znode that is in no list yet.  The ACL is that in the slot ACL of the table. */
@@ -208,6 +218,9 @@ void zk_index_remove(zk_tree_t *tree, zk_znode_t *znode);
 void zk_index_clear(zk_tree_t *tree);
 
 /* ---- shared by apply.c, tree.c, quota.c and walk.c ---- */
+
+/* After an operation: compact the tree as far as its memory bound requires (memory.c). */
+void zk_tree_bound_memory(zk_tree_t *tree);
 
 /* The present digest of ZNODE. */
 uint64_t zk_znode_digest(const zk_znode_t *znode);

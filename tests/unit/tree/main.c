@@ -4,7 +4,7 @@
 extern const zk_test_suite_t suite_cells, suite_body, suite_check, suite_path, suite_digest, suite_acl,
     suite_tree, suite_znode, suite_apply, suite_replay, suite_quota, suite_index, suite_reaper,
     suite_scan, suite_sorted, suite_walk, suite_watch, suite_model, suite_golden, suite_kept_list, suite_order,
-    suite_memory;
+    suite_memory, suite_segments;
 
 int main(int argc, const char *const *argv)
 {
@@ -12,7 +12,7 @@ int main(int argc, const char *const *argv)
         &suite_cells, &suite_body, &suite_check, &suite_path,   &suite_digest, &suite_acl,    &suite_tree,
         &suite_znode, &suite_apply, &suite_replay, &suite_quota,  &suite_index,  &suite_reaper,
         &suite_scan,  &suite_sorted, &suite_walk,  &suite_watch,  &suite_model,  &suite_golden,
-        &suite_kept_list, &suite_order, &suite_memory, NULL};
+        &suite_kept_list, &suite_order, &suite_memory, &suite_segments, NULL};
 
     return zk_test_run(argc, argv, suites);
 }

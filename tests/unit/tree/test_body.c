@@ -13,7 +13,7 @@ static zk_cells_t cells;
 
 static void setup(void)
 {
-    memset(&cells, 0, sizeof(cells));
+    cells = (zk_cells_t){.owner = 1};
 }
 
 static void teardown(void)

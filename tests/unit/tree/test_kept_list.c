@@ -362,11 +362,10 @@ static zk_blob_t *set(zk_str_t data)
     return zk_data_blob(zk_znode_data(find("/a")));
 }
 
-/* BLOB has DATA, and no other owner. */
+/* BLOB has DATA. */
 static void check_and_release(zk_blob_t *blob, zk_str_t data)
 {
     CU_ASSERT_TRUE(zk_str_equal(zk_str_n((const char *)blob->bytes, blob->size), data));
-    CU_ASSERT_FALSE(zk_blob_is_shared(blob));
     zk_blob_release(blob);
 }
 
@@ -401,6 +400,7 @@ static void data_that_are_held_outlast_their_znode_and_their_tree(void)
     toggle_path("/a");
     blob = zk_blob_hold(set(data));
     make_tree(0);
+    CU_ASSERT_FALSE(zk_blob_is_shared(blob));
     check_and_release(blob, data);
 }
 

@@ -14,7 +14,7 @@ static const char *path_of(int number)
     return path;
 }
 
-/* The sizes cover data within the body, in a cell of its own, and from malloc. */
+/* The sizes cover data within the body, in a cell of its own, and in a segment. */
 static const char *data_of(int number)
 {
     static char data[DATA_BYTES_MAX];
@@ -36,12 +36,14 @@ static void create(int number)
 static void setup(void)
 {
     tree_setup();
+    zk_tree_limit_memory(fixture_tree(), 4 * LIMIT_BYTES);
     for (int i = 0; i < ZNODES; i++)
         create(i);
-    CU_ASSERT_FALSE(zk_tree_needs_compaction(fixture_tree(), LIMIT_BYTES));
+    CU_ASSERT_FALSE(zk_tree_needs_compaction(fixture_tree()));
     for (int i = 0; i < ZNODES; i++)
         if (i % KEPT_EVERY != 0)
             fixture_delete(path_of(i));
+    zk_tree_limit_memory(fixture_tree(), LIMIT_BYTES);
 }
 
 static void gaps_count_toward_the_limit_until_they_are_compacted(void)
@@ -51,9 +53,9 @@ static void gaps_count_toward_the_limit_until_they_are_compacted(void)
 
     CU_ASSERT_TRUE(used < LIMIT_BYTES / 4);
     CU_ASSERT_FALSE(zk_tree_has_room(tree, LIMIT_BYTES));
-    for (int i = 0; i < STEPS_MAX && zk_tree_needs_compaction(tree, LIMIT_BYTES); i++)
+    for (int i = 0; i < STEPS_MAX && zk_tree_needs_compaction(tree); i++)
         zk_tree_compact(tree);
-    CU_ASSERT_FALSE(zk_tree_needs_compaction(tree, LIMIT_BYTES));
+    CU_ASSERT_FALSE(zk_tree_needs_compaction(tree));
     CU_ASSERT_EQUAL(zk_tree_counted_bytes(tree, LIMIT_BYTES), used);
     for (int i = 0; i < ZNODES; i += KEPT_EVERY)
         CU_ASSERT_TRUE(fixture_data_is(path_of(i), data_of(i)));
@@ -62,7 +64,7 @@ static void gaps_count_toward_the_limit_until_they_are_compacted(void)
 /* The teardown checks each znode against the digest. */
 static void znodes_may_change_during_a_compaction(void)
 {
-    for (int step = 0; step < STEPS_MAX && zk_tree_needs_compaction(fixture_tree(), LIMIT_BYTES); step++) {
+    for (int step = 0; step < STEPS_MAX && zk_tree_needs_compaction(fixture_tree()); step++) {
         zk_tree_compact(fixture_tree());
         for (int i = 0; i < 500; i++) {
             int number = (int)zk_random_below(fixture_random(), ZNODES);
@@ -75,14 +77,14 @@ static void znodes_may_change_during_a_compaction(void)
                 fixture_set(path_of(number), data_of(i), 2);
         }
     }
-    CU_ASSERT_FALSE(zk_tree_needs_compaction(fixture_tree(), LIMIT_BYTES));
+    CU_ASSERT_FALSE(zk_tree_needs_compaction(fixture_tree()));
 }
 
 static void a_tree_may_be_destroyed_in_the_second_pass(void)
 {
     for (int step = 0; step < 18; step++) /* a pass has 12 steps */
         zk_tree_compact(fixture_tree());
-    CU_ASSERT_TRUE(zk_tree_needs_compaction(fixture_tree(), 0));
+    CU_ASSERT_TRUE(zk_tree_needs_compaction(fixture_tree()));
 }
 
 static const zk_test_t tests[] = {

@@ -1,0 +1,149 @@
+/* test_segments.c -- tests that a tree with large values stays within its memory bound, and keeps shared values. */
+#include <stdio.h>
+#include <string.h>
+
+#include "base/status.h"
+#include "tree_fixture.h"
+
+enum {
+    MIB = 1 << 20,
+    LIMIT_BYTES = 16 * MIB,
+    BOUND_BYTES = LIMIT_BYTES + LIMIT_BYTES / 8 + 2 * MIB,
+    ZNODES = 30000,
+    LONG_NAME_BYTES = 700,
+    ROUNDS = 14
+};
+
+static char data[MIB];
+static int64_t peak_bytes;
+
+/* Some names are so long that the body itself is in a segment. */
+static zk_str_t path_of(int number)
+{
+    static char path[LONG_NAME_BYTES + 3];
+
+    snprintf(path, sizeof(path), "/n%0*d", number % 16 == 0 ? LONG_NAME_BYTES : 1, number);
+    return zk_str(path);
+}
+
+static void apply(int32_t type, zk_txn_body_t body)
+{
+    zk_txn_header_t header = fixture_header(type);
+    zk_tree_memory_t memory;
+
+    ZK_ASSERT(fixture_apply(&header, &body) == ZK_CODE_OK);
+    memory = zk_tree_memory(fixture_tree());
+    if (peak_bytes < memory.used_bytes + memory.idle_bytes)
+        peak_bytes = memory.used_bytes + memory.idle_bytes;
+}
+
+/* Create or change the znode NUMBER. */
+static void put(int number, size_t size)
+{
+    zk_str_t path = path_of(number), value = zk_str_n(memset(data, 'a' + number % 26, size), size);
+
+    if (zk_tree_find(fixture_tree(), path) != NULL)
+        apply(ZK_OP_SET_DATA, (zk_txn_body_t){.set_data = {path, value, 1}});
+    else
+        apply(ZK_OP_CREATE,
+              (zk_txn_body_t){.create = {.path = path, .data = value, .acl = *fixture_open_acl(), .parent_cversion = -1}});
+}
+
+static void remove_if_present(int number)
+{
+    if (zk_tree_find(fixture_tree(), path_of(number)) != NULL)
+        apply(ZK_OP_DELETE, (zk_txn_body_t){.delete_ = {path_of(number)}});
+}
+
+static void setup(void)
+{
+    tree_setup();
+    zk_tree_listen(fixture_tree(), NULL);
+    zk_tree_limit_memory(fixture_tree(), LIMIT_BYTES);
+    peak_bytes = 0;
+}
+
+static size_t draw(size_t below)
+{
+    return (size_t)zk_random_below(fixture_random(), below);
+}
+
+/* As in a replay, nobody calls zk_tree_compact or asks for room.  The teardown checks each znode against the digest. */
+static void the_bound_holds_without_background_steps(void)
+{
+    static const size_t sizes[ROUNDS / 2] = {2000, 20000, 400, MIB, 1000, 300000, 9000};
+
+    for (int round = 0; round < ROUNDS; round++) {
+        size_t size = sizes[round % (ROUNDS / 2)];
+
+        for (int i = 0; i < ZNODES && zk_tree_memory(fixture_tree()).used_bytes + (int64_t)size < LIMIT_BYTES; i++)
+            put(i * 7 % ZNODES, size - draw(size / 4));
+        for (int i = 0; i < ZNODES; i++)
+            if (draw(5) < (round % 2 == 0 ? 4U : 1U))
+                remove_if_present(i);
+    }
+    CU_ASSERT_TRUE(peak_bytes > LIMIT_BYTES);
+    CU_ASSERT_TRUE(peak_bytes <= BOUND_BYTES);
+}
+
+static void gaps_are_freed_without_a_limit(void)
+{
+    zk_tree_limit_memory(fixture_tree(), 0);
+    for (int i = 0; i < 400; i++) { /* each segment keeps a value */
+        put(i + 1, 600);
+        put(0, 100000 + (size_t)i);
+    }
+    CU_ASSERT_TRUE(peak_bytes < 3 * MIB);
+}
+
+static void shared_values_outlast_a_compaction(void)
+{
+    enum { COUNT = 600, SIZE = ZK_SHARED_DATA_BYTES_MIN + 1 };
+    zk_blob_t *blobs[COUNT];
+    int damaged = 0;
+
+    for (int i = 0; i < COUNT; i++) {
+        put(i, SIZE);
+        blobs[i] = draw(3) == 0 ? zk_blob_hold(zk_data_blob(zk_znode_data(zk_tree_find(fixture_tree(), path_of(i))))) : NULL;
+    }
+    for (int i = 0; i < COUNT; i++)
+        if (i % 5 != 0)
+            remove_if_present(i);
+    while (zk_tree_needs_compaction(fixture_tree()))
+        zk_tree_compact(fixture_tree());
+    CU_ASSERT_TRUE(zk_tree_memory(fixture_tree()).idle_bytes < 3 * MIB / 2);
+    for (int i = 0; i < COUNT; i++)
+        put(i + 1, SIZE + 1);
+    for (int i = 0; i < COUNT; i++) {
+        damaged += blobs[i] != NULL && memcmp(blobs[i]->bytes, memset(data, 'a' + i % 26, SIZE), SIZE) != 0;
+        zk_blob_release(blobs[i]);
+    }
+    CU_ASSERT_EQUAL(damaged, 0);
+}
+
+static void the_slots_of_deleted_znodes_count_until_they_are_used_again(void)
+{
+    enum { COUNT = 100000, SLOT_BYTES = 24, SMALL_LIMIT_BYTES = 2 * MIB };
+    zk_tree_t *tree = fixture_tree();
+
+    for (int i = 0; i < COUNT; i++)
+        put(2 * i + 1, 0);
+    for (int i = 0; i < COUNT; i++)
+        remove_if_present(2 * i + 1);
+    while (zk_tree_needs_compaction(tree))
+        zk_tree_compact(tree);
+    CU_ASSERT_TRUE(zk_tree_counted_bytes(tree, SMALL_LIMIT_BYTES) > COUNT * SLOT_BYTES - MIB - SMALL_LIMIT_BYTES / 16);
+    for (int i = 0; i < COUNT; i++)
+        put(2 * i + 1, 0);
+    CU_ASSERT_EQUAL(zk_tree_counted_bytes(tree, SMALL_LIMIT_BYTES), zk_tree_memory(tree).used_bytes);
+}
+
+static const zk_test_t tests[] = {
+    {"the bound holds without background steps", the_bound_holds_without_background_steps},
+    {"gaps are freed without a limit", gaps_are_freed_without_a_limit},
+    {"shared values outlast a compaction", shared_values_outlast_a_compaction},
+    {"the slots of deleted znodes count until they are used again",
+     the_slots_of_deleted_znodes_count_until_they_are_used_again},
+    {NULL, NULL}};
+
+ZK_TEST_SUITE(suite_segments, "tree/segments", tests, setup, tree_teardown);
