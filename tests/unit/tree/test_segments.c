@@ -104,7 +104,8 @@ static void shared_values_outlast_a_compaction(void)
 
     for (int i = 0; i < COUNT; i++) {
         put(i, SIZE);
-        blobs[i] = draw(3) == 0 ? zk_blob_hold(zk_data_blob(zk_znode_data(zk_tree_find(fixture_tree(), path_of(i))))) : NULL;
+        blobs[i] = zk_data_blob(zk_znode_data(zk_tree_find(fixture_tree(), path_of(i))));
+        blobs[i] = draw(3) == 0 ? zk_blob_hold(blobs[i]) : NULL;
     }
     for (int i = 0; i < COUNT; i++)
         if (i % 5 != 0)
