@@ -46,7 +46,8 @@ static void put(int number, size_t size)
         apply(ZK_OP_SET_DATA, (zk_txn_body_t){.set_data = {path, value, 1}});
     else
         apply(ZK_OP_CREATE,
-              (zk_txn_body_t){.create = {.path = path, .data = value, .acl = *fixture_open_acl(), .parent_cversion = -1}});
+              (zk_txn_body_t){.create = {.path = path, .data = value, .acl = *fixture_open_acl(),
+                                         .parent_cversion = -1}});
 }
 
 static void remove_if_present(int number)
