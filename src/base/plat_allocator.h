@@ -1,4 +1,4 @@
-/* plat_allocator.h -- maps pages, and keeps the system's allocator from holding on to free memory; see plat.h for the rules. */
+/* plat_allocator.h -- maps pages, and keeps malloc from holding on to free memory; see plat.h for the rules. */
 #ifndef ZK_BASE_PLAT_ALLOCATOR_H
 #define ZK_BASE_PLAT_ALLOCATOR_H
 

@@ -1,7 +1,7 @@
 /* segments.c -- allocates large pieces of memory in segments that can be emptied.  See segments.h.
  *
  * Invariants
- *   1. From FIRST_OFFSET to `filled`, a segment is a sequence of headers, each followed by a live or pinned piece, or a gap.
+ *   1. From FIRST_OFFSET to `filled`, a segment is a sequence of gaps, live and pinned pieces, each with a header.
  *   2. A closed segment has a live piece, and less than a page of unused memory after `filled`.
  *   3. A pinned piece is a blob that was freed while others had references.  The segment has one reference to it.
  *   4. Except in the segment that is being emptied, no two gaps are neighbours, each gap ends with its size, and each
