@@ -165,7 +165,7 @@ static apr_status_t refuse_empty_data_dir(const zk_store_t *store, int64_t first
                    : zk_store_is_first_zxid(first)
                        ? "put a snapshot from a backup there, or start once with snapshot.trust.empty=true to serve "
                          "only what the logs have"
-                       : "pass these logs and a backup to 'zktool recover', because the logs alone lack earlier writes");
+                       : "pass these logs and a backup to 'zktool recover', because the logs lack earlier writes");
 }
 
 /* Did a start with another dataDir rename logs that continue the snapshot of NEWEST?  A start with this dataDir would

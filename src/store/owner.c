@@ -134,12 +134,13 @@ static bool has_digest(const char *path, int64_t zxid, int64_t digest, apr_pool_
 static bool continue_snapshot(const zk_data_file_t *logs, size_t count, const zk_data_file_t *snapshot,
                               apr_pool_t *scratch)
 {
+    static const zk_store_sink_t nothing = {.baton = NULL};
     zk_snapshot_info_t info;
     size_t last = 0;
 
     if (snapshot->zxid == 0)
         return zk_store_is_first_zxid(logs[0].zxid);
-    if (zk_snapshot_read(snapshot->path, RECORD_BYTES_MAX, &(zk_store_sink_t){0}, &info, scratch, NULL) != APR_SUCCESS ||
+    if (zk_snapshot_read(snapshot->path, RECORD_BYTES_MAX, &nothing, &info, scratch, NULL) != APR_SUCCESS ||
         !info.has_digest || info.digest_zxid == 0)
         return false;
     while (last + 1 < count && logs[last + 1].zxid <= info.digest_zxid)
