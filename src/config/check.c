@@ -11,6 +11,7 @@
 #include "base/host.h"
 #include "membership/quorum.h"
 
+#define PREALLOC_KB_MAX (256 * 1024)
 #define SNAP_RETAIN_MIN 3
 #define EXTRA_BYTES_MIN 1024
 #define BIND_RETRIES_DEFAULT 3
@@ -257,6 +258,11 @@ static void correct_values(zk_config_t *config)
                       "Invalid autopurge.snapRetainCount: %" PRId32 ". Defaulting to %d",
                       config->snap_retain_count, SNAP_RETAIN_MIN);
         config->snap_retain_count = SNAP_RETAIN_MIN;
+    }
+    if (config->log_prealloc_kb > PREALLOC_KB_MAX) { /* a start reads the padding */
+        zk_config_say(config, ZK_LOG_WARN, "preAllocSize=%" PRId64 " is in KiB, not in bytes: the limit of %d is used",
+                      config->log_prealloc_kb, PREALLOC_KB_MAX);
+        config->log_prealloc_kb = PREALLOC_KB_MAX;
     }
     if (config->election_bind_retries < 0) {
         zk_config_say(config, ZK_LOG_INFO,
@@ -526,6 +532,21 @@ static apr_status_t check_preferred_leaders(zk_config_t *config, const char *nam
     return APR_SUCCESS;
 }
 
+/* Up to ZooKeeper 3.8, the value 0 turns a port off.  It selects a free port only if no client port is fixed. */
+static void close_zero_ports(zk_config_t *config, const zk_member_t *me)
+{
+    int32_t *const ports[] = {&config->client_port, &config->secure_client_port};
+
+    if (*ports[0] <= 0 && *ports[1] <= 0 && (me == NULL || (me->client_port <= 0 && me->secure_port <= 0)))
+        return;
+    for (int i = 0; i < 2; i++)
+        if (*ports[i] == 0) {
+            zk_config_say(config, ZK_LOG_WARN, "%s=0 opens no port, because another client port is fixed: remove it",
+                          i == 0 ? "clientPort" : "secureClientPort");
+            *ports[i] = -1;
+        }
+}
+
 apr_status_t zk_config_check_ensemble(zk_config_t *config, const char *name, zk_note_t *note)
 {
     const zk_server_list_t *servers = config->servers;
@@ -536,6 +557,7 @@ apr_status_t zk_config_check_ensemble(zk_config_t *config, const char *name, zk_
         return rv;
     config->distributed =
         servers->voters_count > 1 || (!config->standalone_enabled && servers->count > 0);
+    close_zero_ports(config, me);
     if (me != NULL)
         rv = zk_config_join_client_ports(config, me, name, note);
     if (rv == APR_SUCCESS)

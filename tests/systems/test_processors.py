@@ -8,6 +8,7 @@ from harness import wire as w
 from harness.certificates import Authority, with_tls
 from harness.client import Client
 from harness.ensemble import Ensemble
+from harness.network import free_port
 from harness.processes import environment, run
 from harness.server import Server
 from harness.trees import read_tree, same_tree
@@ -74,7 +75,7 @@ def test_times_after_2038_are_shown(build, native):
 def test_certificates_may_end_after_2038(build, folder):
     run(build.tool, 'certs', 'create', folder + '/tls', '--server', 'localhost,127.0.0.1', '--days', '7300')
     run('openssl', 'x509', '-in', folder + '/tls/localhost.pem', '-noout', '-checkend', 7299 * 86400)
-    server = Server(build.server, {'secureClientPort': '0', 'ssl.keyStore.location': folder + '/tls/localhost.pem',
+    server = Server(build.server, {'secureClientPort': free_port(), 'ssl.keyStore.location': folder + '/tls/localhost.pem',
                                    'ssl.trustStore.location': folder + '/tls/ca.pem'}).start()
     assert 'expire' not in server.log()
     run(build.tool, 'certs', 'check', server.config_path)

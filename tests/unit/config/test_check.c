@@ -84,6 +84,27 @@ static void ports_that_are_free_closed_or_at_other_addresses_do_not_collide(void
     }
 }
 
+static void the_port_0_is_not_opened_beside_a_fixed_port(void)
+{
+    config_begin("", 1);
+    config_accepted("dataDir=/d\n" STORES "clientPort=0\nsecureClientPort=2281");
+    CU_ASSERT_EQUAL(config->client_port, -1);
+    CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "clientPort=0 opens no port"), 1);
+    config_accepted("dataDir=/d\n" STORES "clientPort=2181\nsecureClientPort=0");
+    CU_ASSERT_EQUAL(config->secure_client_port, -1);
+    config_accepted(MEMBER "server.1=a:2888:3888;2181\nclientPort=0");
+    CU_ASSERT_EQUAL(config->client_port, 2181);
+    config_accepted("dataDir=/d\n" STORES "clientPort=0\nsecureClientPort=0");
+    CU_ASSERT_TRUE(config->client_port == 0 && config->secure_client_port == 0);
+}
+
+static void a_preallocation_in_bytes_is_limited(void)
+{
+    config_accepted("preAllocSize=67108864");
+    CU_ASSERT_EQUAL(config->log_prealloc_kb, 262144);
+    CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "preAllocSize=67108864 is in KiB"), 1);
+}
+
 static void addresses_are_accepted_in_the_forms_that_java_accepts(void)
 {
     config_accepted("clientPortAddress=[::1]");
@@ -256,6 +277,8 @@ static const zk_test_t tests[] = {
     {"SASL between servers requires all its keys", sasl_between_servers_requires_all_its_keys},
     {"enforced authentication requires existing schemes",
      enforced_authentication_requires_existing_schemes},
+    {"the port 0 is not opened beside a fixed port", the_port_0_is_not_opened_beside_a_fixed_port},
+    {"a preallocation in bytes is limited", a_preallocation_in_bytes_is_limited},
     {NULL, NULL}};
 
 ZK_TEST_SUITE(suite_check, "config/check", tests, config_setup, NULL);
