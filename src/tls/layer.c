@@ -19,7 +19,8 @@ enum {
     KIND_HANDSHAKE = 0x16,
     VERSION_MAJOR = 3,
     DRAIN_BYTES = 4096,
-    DRAINS_MAX = 16
+    DRAINS_MAX = 16,
+    CONTROLS_MAX = 32 /* in one read, as BoringSSL allows in a row */
 };
 
 /* The side of STREAM, ready for a call of OpenSSL. */
@@ -29,6 +30,7 @@ static zk_tls_side_t *side_of(const zk_stream_t *stream)
 
     side->socket = stream->socket;
     side->is_drained = false;
+    side->receives = side->controls = 0;
     if (ERR_peek_error() != 0) /* clearing visits every slot, even of an empty queue */
         ERR_clear_error();
     return side;
@@ -184,6 +186,23 @@ static zk_proof_t *make_proof(const zk_tls_side_t *side)
     return proof;
 }
 
+/* Count a message without application data, such as a key update.  OpenSSL handles any number of them in one read. */
+static void count_control(int is_sent, int version, int type, const void *bytes, size_t size, SSL *ssl, void *baton)
+{
+    zk_tls_side_t *side = SSL_get_app_data(ssl);
+
+    (void)version;
+    (void)bytes;
+    (void)size;
+    (void)baton;
+    if (is_sent || (type != SSL3_RT_HANDSHAKE && type != SSL3_RT_ALERT) || ++side->controls <= CONTROLS_MAX)
+        return;
+    zk_tls_explain(side, "the other side has sent more than %d key updates or other control messages at once",
+                   CONTROLS_MAX);
+    side->status = ZK_E_TLS;
+    SSL_set_shutdown(ssl, SSL_RECEIVED_SHUTDOWN); /* so that it handles no further record */
+}
+
 static apr_status_t shake(zk_stream_t *stream, zk_tls_side_t *side)
 {
     apr_int16_t events = APR_POLLIN;
@@ -193,6 +212,7 @@ static apr_status_t shake(zk_stream_t *stream, zk_tls_side_t *side)
     result = SSL_do_handshake(side->ssl);
     if (result == 1) {
         side->proof = make_proof(side);
+        SSL_set_msg_callback(side->ssl, count_control);
         stream->read_events = APR_POLLIN;
         stream->write_events = APR_POLLOUT;
         return APR_SUCCESS;
@@ -258,6 +278,8 @@ static apr_status_t receive(zk_stream_t *stream, void *bytes, size_t *size)
             *size += got;
         else
             rv = judge(side, result, &stream->read_events);
+        if (side->controls > CONTROLS_MAX)
+            rv = side->status;
     }
     stream->has_pending =
         *size > 0 && !APR_STATUS_IS_EAGAIN(rv) && (rv != APR_SUCCESS || SSL_has_pending(side->ssl));

@@ -62,7 +62,8 @@ typedef struct zk_tls_side {
     bool is_undecided, is_plain; /* whether it is */
     bool may_be_permit;          /* the first byte is not read yet, and may begin a permit */
     bool is_accepted;
-    bool is_drained; /* the socket had fewer bytes than it was asked for */
+    bool is_drained;        /* this call reads the socket no more: it had fewer bytes, or was read often */
+    int receives, controls; /* in this call: reads of the socket, and messages without application data */
     bool is_eof;
     bool is_ended; /* our last message is sent */
 } zk_tls_side_t;

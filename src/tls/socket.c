@@ -5,6 +5,9 @@
 
 #include "transport/socket.h"
 
+/* OpenSSL reads on by itself while records have little or no data.  The poll reports what this limit leaves. */
+enum { RECEIVES_MAX = 8 };
+
 static int write_socket(BIO *bio, const char *bytes, size_t size, size_t *written)
 {
     zk_tls_side_t *side = BIO_get_data(bio);
@@ -50,7 +53,7 @@ static int read_socket(BIO *bio, char *bytes, size_t size, size_t *got)
         return 1;
     rv = side->is_drained ? APR_EAGAIN : apr_socket_recv(side->socket, bytes, &length);
     if (rv == APR_SUCCESS && length > 0) {
-        side->is_drained = length < size;
+        side->is_drained = length < size || ++side->receives >= RECEIVES_MAX;
         *got = length;
         return 1;
     }

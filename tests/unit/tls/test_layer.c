@@ -266,6 +266,39 @@ static void a_certificate_for_clients_does_not_make_a_server(void)
     CU_ASSERT_TRUE(is_in(test_client_failure(), "its extended key usage lacks serverAuth"));
 }
 
+/* The client sends COUNT key updates and a byte.  Returns the status of the server's last read. */
+static apr_status_t read_after_key_updates(int count)
+{
+    zk_tls_side_t *side = test_client.state;
+    apr_status_t rv = APR_EAGAIN;
+    size_t size;
+    char byte;
+
+    side->is_batching = true; /* so that they arrive together */
+    for (int i = 0; i < count; i++)
+        CU_ASSERT_TRUE(SSL_key_update(side->ssl, SSL_KEY_UPDATE_NOT_REQUESTED) && SSL_do_handshake(side->ssl) == 1);
+    size = 1;
+    CU_ASSERT_EQUAL(zk_stream_send(&test_client, "x", &size), APR_SUCCESS);
+    for (int i = 0; i < 10000 && APR_STATUS_IS_EAGAIN(rv); i++) {
+        size = 1;
+        rv = zk_stream_receive(&test_server, &byte, &size);
+        apr_sleep(1000);
+    }
+    return rv;
+}
+
+static void a_flood_of_key_updates_closes_the_connection(void)
+{
+    zk_tls_settings_t client = test_settings(&test_certificates()->client);
+    zk_tls_settings_t server = test_settings(&test_certificates()->server);
+
+    CU_ASSERT_TRUE_FATAL(test_connect(&client, &server));
+    for (int i = 0; i < 5; i++)
+        CU_ASSERT_EQUAL(read_after_key_updates(20), APR_SUCCESS);
+    CU_ASSERT_EQUAL_FATAL(read_after_key_updates(200), ZK_E_TLS);
+    CU_ASSERT_TRUE(is_in(zk_stream_failure(&test_server), "more than 32 key updates"));
+}
+
 static void sides_without_a_common_version_say_so(void)
 {
     zk_tls_settings_t client = test_settings(&test_certificates()->client);
@@ -429,6 +462,7 @@ static const zk_test_t tests[] = {
      the_certificate_of_a_client_may_have_to_be_for_its_address},
     {"a certificate for clients does not make a server",
      a_certificate_for_clients_does_not_make_a_server},
+    {"a flood of key updates closes the connection", a_flood_of_key_updates_closes_the_connection},
     {"sides without a common version say so", sides_without_a_common_version_say_so},
     {"much data passes in both directions until the end",
      much_data_passes_in_both_directions_until_the_end},
