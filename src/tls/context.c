@@ -39,10 +39,14 @@ static void expire_first(int64_t *expires, const X509 *certificate)
         *expires = end;
 }
 
+bool zk_tls_has_expired(const X509 *certificate)
+{
+    return ASN1_TIME_cmp_time_t(X509_get0_notAfter(certificate), time(NULL)) <= 0;
+}
+
 static bool is_current(const X509 *certificate)
 {
-    return X509_cmp_current_time(X509_get0_notBefore(certificate)) < 0 &&
-           X509_cmp_current_time(X509_get0_notAfter(certificate)) > 0;
+    return ASN1_TIME_cmp_time_t(X509_get0_notBefore(certificate), time(NULL)) <= 0 && !zk_tls_has_expired(certificate);
 }
 
 /* Of two certificates that would do, the first one counts; but as in Java, one that is current before one that is

@@ -24,4 +24,7 @@ void zk_tls_contexts_free(zk_tls_contexts_t *contexts);
 /* TIME of a certificate in seconds since 1970; 0 if it is not valid. */
 int64_t zk_tls_time_seconds(const ASN1_TIME *time);
 
+/* Has the validity of CERTIFICATE ended? */
+bool zk_tls_has_expired(const X509 *certificate);
+
 #endif

@@ -137,24 +137,32 @@ static bool set_serial(X509 *certificate)
     return is_set;
 }
 
-static bool add_subject(X509_NAME *name, const char *type, const char *value)
+static bool add_part(X509_NAME *name, const char *type, const char *value)
 {
     return value == NULL ||
            X509_NAME_add_entry_by_txt(name, type, MBSTRING_UTF8, (const unsigned char *)value, -1,
                                       -1, 0) == 1;
 }
 
+static bool set_subject(X509 *certificate, const zk_tls_request_t *request)
+{
+    X509_NAME *name = X509_NAME_new();
+    bool is_set = name != NULL && add_part(name, "O", request->organization) &&
+                  add_part(name, "CN", request->common_name) && X509_set_subject_name(certificate, name) == 1;
+
+    X509_NAME_free(name);
+    return is_set;
+}
+
 static bool fill(X509 *certificate, const issuer_t *issuer, const zk_tls_request_t *request)
 {
-    X509_NAME *subject = X509_get_subject_name(certificate);
     long age =
         CLOCKS_DIFFER_SECONDS + (request->days < 0 ? SECONDS_PER_DAY * (1L - request->days) : 0);
 
     return X509_set_version(certificate, X509_VERSION_3) == 1 && set_serial(certificate) &&
            X509_gmtime_adj(X509_getm_notBefore(certificate), -age) != NULL &&
            X509_time_adj_ex(X509_getm_notAfter(certificate), request->days, 0, NULL) != NULL &&
-           add_subject(subject, "O", request->organization) &&
-           add_subject(subject, "CN", request->common_name) &&
+           set_subject(certificate, request) &&
            X509_set_issuer_name(certificate, X509_get_subject_name(issuer->certificate)) == 1 &&
            add_extensions(certificate, issuer->certificate, request) &&
            X509_sign(certificate, issuer->key, EVP_sha256()) != 0;

@@ -10,6 +10,7 @@
 #include <openssl/err.h>
 
 #include "base/value.h"
+#include "tls/context.h"
 #include "tls/signer.h"
 
 #define PREFIX "Windows-"
@@ -113,7 +114,7 @@ static void consider(void *baton, const unsigned char *der, size_t size)
         return;
     one = d2i_X509(NULL, &der, (long)size);
     if (one == NULL || is_among(search->found, one) ||
-        (search->thumbprint == NULL && X509_cmp_current_time(X509_get0_notAfter(one)) < 0) ||
+        (search->thumbprint == NULL && zk_tls_has_expired(one)) ||
         sk_X509_push(search->found, one) <= 0)
         X509_free(one);
 }

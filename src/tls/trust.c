@@ -14,6 +14,7 @@
 #include <openssl/x509v3.h>
 
 #include "base/plat.h"
+#include "tls/context.h"
 #include "tls/library.h"
 #include "tls/names.h"
 #include "tls/roles.h"
@@ -127,9 +128,15 @@ bool zk_tls_trust_verify(const SSL_CTX *context, X509_STORE_CTX *check)
 
 /* ---- the trust store ---- */
 
+#if OPENSSL_VERSION_MAJOR >= 4
+typedef const X509 checked_certificate_t;
+#else
+typedef X509 checked_certificate_t;
+#endif
+
 /* OpenSSL takes the first authority of the right name.  Where an old and a renewed one have the same name, the
  * signature tells which it is. */
-static int is_issued_by(X509_STORE_CTX *check, X509 *issued, X509 *issuer)
+static int is_issued_by(X509_STORE_CTX *check, checked_certificate_t *issued, checked_certificate_t *issuer)
 {
     (void)check;
     if (X509_check_issued(issuer, issued) != X509_V_OK)
@@ -162,11 +169,6 @@ static void name_authorities(SSL_CTX *context, const zk_tls_content_t *content)
         SSL_CTX_add_client_CA(context, sk_X509_value(content->certificates, i));
 }
 
-static bool has_expired(const X509 *certificate)
-{
-    return X509_cmp_current_time(X509_get0_notAfter(certificate)) < 0;
-}
-
 static bool is_weak(const X509 *certificate)
 {
     const EVP_PKEY *key = X509_get0_pubkey(certificate);
@@ -197,7 +199,7 @@ static void warn(const zk_tls_content_t *content, const zk_tls_settings_t *setti
                  apr_array_header_t *warnings)
 {
     const char *name = zk_tls_trust_name(settings, role), *path = zk_tls_trust_store(settings, role)->path;
-    const char *expired = name_those(content, has_expired, warnings->pool);
+    const char *expired = name_those(content, zk_tls_has_expired, warnings->pool);
     const char *weak = name_those(content, is_weak, warnings->pool);
 
     if (expired != NULL && !settings->trusts_system)
