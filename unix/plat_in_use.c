@@ -11,6 +11,11 @@ bool plat_status_is_in_use(apr_status_t rv)
     return false;
 }
 
+apr_status_t plat_file_lock(apr_file_t *file, int type)
+{
+    return apr_file_lock(file, type);
+}
+
 bool plat_status_is_lock_unsupported(apr_status_t rv)
 {
 #if ENOTSUP != EOPNOTSUPP

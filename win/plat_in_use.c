@@ -29,6 +29,19 @@ bool plat_status_is_in_use(apr_status_t rv)
            rv == plat_win_status(ERROR_USER_MAPPED_FILE) || rv == plat_win_status(ERROR_DELETE_PENDING);
 }
 
+/* Locks are mandatory, even beyond the end of a file, so this locks one byte that nobody reads. */
+apr_status_t plat_file_lock(apr_file_t *file, int type)
+{
+    const DWORD flags = ((type & APR_FLOCK_NONBLOCK) != 0 ? LOCKFILE_FAIL_IMMEDIATELY : 0u) |
+                        ((type & APR_FLOCK_TYPEMASK) == APR_FLOCK_EXCLUSIVE ? LOCKFILE_EXCLUSIVE_LOCK : 0u);
+    OVERLAPPED place = {0};
+    apr_os_file_t handle;
+
+    place.OffsetHigh = 0x40000000;
+    (void)apr_os_file_get(&handle, file);
+    return LockFileEx(handle, flags, 0, 1, 0, &place) ? APR_SUCCESS : plat_win_status(GetLastError());
+}
+
 bool plat_status_is_lock_unsupported(apr_status_t rv)
 {
     return rv == plat_win_status(ERROR_NOT_SUPPORTED) || rv == plat_win_status(ERROR_INVALID_FUNCTION) ||

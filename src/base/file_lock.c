@@ -10,7 +10,7 @@
 
 apr_status_t zk_file_lock(apr_file_t *file, const char *path, int type)
 {
-    apr_status_t rv = apr_file_lock(file, type);
+    apr_status_t rv = plat_file_lock(file, type);
 
     if (!plat_status_is_lock_unsupported(rv))
         return rv;

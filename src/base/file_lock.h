@@ -6,7 +6,7 @@
 
 #include <apr_file_io.h>
 
-/* apr_file_lock on FILE, which is at PATH.  If locks are not supported, warns and returns APR_SUCCESS. */
+/* plat_file_lock on FILE, which is at PATH.  If locks are not supported, warns and returns APR_SUCCESS. */
 apr_status_t zk_file_lock(apr_file_t *file, const char *path, int type);
 
 #endif
