@@ -5,6 +5,7 @@
 
 #include <stdarg.h>
 #include <openssl/err.h>
+#include <openssl/x509v3.h>
 
 #include "base/buffer.h"
 #include "base/utf8.h"
@@ -204,6 +205,21 @@ static void explain_host(zk_tls_side_t *side, const X509 *certificate, apr_pool_
             zk_tls_names_line(certificate, pool), prefix_of(side));
 }
 
+/* OpenSSL requires the usage of every certificate in the chain.  SUBJECT is that of the one that lacks it. */
+static void explain_usage(zk_tls_side_t *side, X509_STORE_CTX *check, const char *subject)
+{
+    const char *who = side->is_accepted ? "client" : "server";
+    const uint32_t usages = X509_get_extended_key_usage(X509_STORE_CTX_get_current_cert(check));
+    const char *why = "its key usage or Netscape certificate type forbids that";
+
+    if ((usages & (side->is_accepted ? XKU_SSL_CLIENT : XKU_SSL_SERVER)) == 0)
+        why = side->is_accepted ? "its extended key usage lacks clientAuth" : "its extended key usage lacks serverAuth";
+    if (X509_STORE_CTX_get_error_depth(check) > 0)
+        zk_tls_explain(side, "the CA '%s' may not issue the certificate of a %s: %s", subject, who, why);
+    else
+        zk_tls_explain(side, "the %s's certificate '%s' may not be used by a %s: %s", who, subject, who, why);
+}
+
 void zk_tls_explain_refusal(zk_tls_side_t *side, X509_STORE_CTX *check)
 {
     int error = X509_STORE_CTX_get_error(check);
@@ -244,10 +260,7 @@ void zk_tls_explain_refusal(zk_tls_side_t *side, X509_STORE_CTX *check)
             who, subject, text, prefix_of(side));
         break;
     case X509_V_ERR_INVALID_PURPOSE:
-        zk_tls_explain(
-            side,
-            "the %s's certificate '%s' may not be used by a %s: its extended key usage lacks %s",
-            who, subject, who, side->is_accepted ? "clientAuth" : "serverAuth");
+        explain_usage(side, check, subject);
         break;
     default:
         zk_tls_explain(side, "the %s's certificate is refused: '%s': %s", who, subject, text);
