@@ -115,6 +115,13 @@ groups:
         annotations:
           summary: "The certificate of {{ $labels.key }} on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
           runbook: tls.md
+      - alert: SecurityFileUnusable
+        expr: paddock_security_file_unusable == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot use a changed certificate or JAAS file: zkserver health gives the cause"
+          runbook: tls.md
       - alert: WrongPasswords
         expr: increase(paddock_wrong_passwords_total[10m]) > 10
         labels: {severity: warning}

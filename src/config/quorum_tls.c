@@ -141,7 +141,7 @@ void zk_config_quorum_tls_settings(zk_tls_settings_t *settings, const zk_config_
 
 /* The hosts of this server's line, if PROOF is for none of them.  NULL also where only others can tell: a wildcard
  * stands for the host in their lists, and reverse DNS is theirs to ask. */
-static const char *find_lacking_hosts(const zk_config_t *config, const zk_proof_t *proof)
+static const char *find_lacking_hosts(const zk_config_t *config, const zk_proof_t *proof, apr_pool_t *pool)
 {
     const zk_member_t *self = zk_server_list_find(config->servers, config->server_id);
     const char *hosts = NULL;
@@ -152,7 +152,7 @@ static const char *find_lacking_hosts(const zk_config_t *config, const zk_proof_
         if (zk_host_is_wildcard(host) || zk_proof_is_for(proof, host) ||
             (config->quorum_ssl_reverse_lookup && zk_host_is_numeric(host)))
             return NULL;
-        hosts = hosts == NULL ? host : apr_pstrcat(config->pool, hosts, " or ", host, NULL);
+        hosts = hosts == NULL ? host : apr_pstrcat(pool, hosts, " or ", host, NULL);
     }
     return hosts;
 }
@@ -177,7 +177,7 @@ static void say_wrong_host(zk_config_t *config, const zk_tls_settings_t *setting
                            const apr_array_header_t *chain)
 {
     const zk_tls_description_t *own = &APR_ARRAY_IDX(chain, 0, zk_tls_description_t);
-    const char *lacking = config->quorum_ssl_verifies ? find_lacking_hosts(config, own->proof) : NULL;
+    const char *lacking = config->quorum_ssl_verifies ? find_lacking_hosts(config, own->proof, config->pool) : NULL;
 
     if (lacking != NULL)
         zk_config_say(config, ZK_LOG_WARN,
@@ -218,6 +218,35 @@ static void say_refused(zk_config_t *config, const zk_tls_settings_t *settings)
     apr_pool_destroy(scratch);
 }
 
+/* Why servers with the settings of CONFIG would reject the first certificate of CHAIN; NULL if they would not. */
+static const char *find_fault(const zk_config_t *config, const apr_array_header_t *chain, bool checks_host,
+                              const char *refusal, apr_pool_t *pool)
+{
+    const char *lacking = refusal == NULL && checks_host && config->quorum_ssl_verifies
+                              ? find_lacking_hosts(config, APR_ARRAY_IDX(chain, 0, zk_tls_description_t).proof, pool)
+                              : NULL;
+
+    return lacking != NULL ? apr_pstrcat(pool, "it is not for the host ", lacking, NULL) : refusal;
+}
+
+/* The checks of say_refused, for a renewal. */
+static const char *judge_renewal(const void *baton, const zk_tls_report_t *report, apr_pool_t *pool)
+{
+    const zk_config_t *config = baton;
+    const bool has_client_key = report->client_own->nelts > 0;
+    const char *fault = find_fault(config, report->own, true, report->server_refusal, pool);
+    const char *store = "keyStore";
+
+    if (fault == NULL && zk_config_client_auth(config->quorum_ssl_client_auth) != ZK_TLS_AUTH_NONE) {
+        fault = find_fault(config, report->client_own, has_client_key && config->quorum_ssl_verifies_accepted,
+                           report->client_refusal, pool);
+        store = has_client_key ? "client.keyStore" : store;
+    }
+    return fault == NULL ? NULL
+                         : apr_psprintf(pool, "the other servers would reject the new certificate of "
+                                        "ssl.quorum.%s.location (%s)", store, fault);
+}
+
 apr_status_t zk_config_open_quorum_tls(zk_config_t *config, const char *name, zk_note_t *note)
 {
     zk_tls_settings_t settings;
@@ -229,7 +258,9 @@ apr_status_t zk_config_open_quorum_tls(zk_config_t *config, const char *name, zk
     settings.trust = zk_config_trust_or_jvms(config, settings.trust); /* not for administration */
     rv = zk_config_create_tls(config, &config->quorum_tls, &settings, name,
                               config->ssl_quorum ? "sslQuorum" : "portUnification", note);
-    if (rv == APR_SUCCESS)
+    if (rv == APR_SUCCESS) {
         say_refused(config, &settings);
+        zk_tls_set_judge(config->quorum_tls, judge_renewal, config);
+    }
     return rv;
 }

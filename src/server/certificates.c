@@ -19,7 +19,7 @@
 #include "base/thresholds.h"
 #include "tls/inspect.h"
 
-enum { ITEMS_MAX = 4, LOOK_MS = 4000, SETTING_BYTES = 80 };
+enum { ITEMS_MAX = 4, LOOK_MS = 4000 };
 
 #define DAY_MS ((int64_t)24 * 3600 * 1000)
 
@@ -40,7 +40,7 @@ struct zk_certificates {
     apr_thread_cond_t *changed;
     /* Under LOCK. */
     bool is_stopped, is_asked, is_responding;
-    char unusable[SETTING_BYTES]; /* see zk_certificates_find_unusable; "": none */
+    char unusable[ZK_NOTE_BYTES]; /* see zk_certificates_find_unusable; "": none */
 };
 
 /* ---- the thread ---- */
@@ -87,17 +87,21 @@ static void renew_logins(zk_certificates_t *certificates)
     }
 }
 
-/* If a file of ITEM is unusable, write the name of its setting to the SETTING_BYTES of SETTING. */
-static void check(const item_t *item, char *setting)
-{
-    zk_note_t note = {""};
+#define UNUSABLE "the file of %.*s%s is unusable, so the server could not restart"
 
-    if (zk_tls_check(item->is.tls, &note) == APR_SUCCESS)
-        return;
-    if (strncmp(note.text, item->is.prefix, strlen(item->is.prefix)) == 0)
-        snprintf(setting, SETTING_BYTES, "%.*s", (int)strcspn(note.text, ": "), note.text);
-    else
-        snprintf(setting, SETTING_BYTES, "%skeyStore.location", item->is.prefix);
+/* If a file of ITEM is unusable, describe that in PROBLEM.  The reason of a failed load may quote the file. */
+static void check(const item_t *item, zk_note_t *problem)
+{
+    const char *prefix = item->is.prefix;
+    zk_note_t note = {""};
+    apr_status_t rv = zk_tls_check(item->is.tls, &note);
+
+    if (rv == ZK_E_TLS)
+        zk_note(problem, APR_SUCCESS, "%s, so the previous one is used until a restart", note.text);
+    else if (rv != APR_SUCCESS && strncmp(note.text, prefix, strlen(prefix)) == 0)
+        zk_note(problem, APR_SUCCESS, UNUSABLE, (int)strcspn(note.text, ": "), note.text, "");
+    else if (rv != APR_SUCCESS)
+        zk_note(problem, APR_SUCCESS, UNUSABLE, (int)strlen(prefix), prefix, "keyStore.location");
 }
 
 static void warn_of_end(item_t *item, zk_tls_role_t role)
@@ -148,17 +152,17 @@ static bool sleep_until_due(zk_certificates_t *certificates, const char *unusabl
 static void run(void *baton)
 {
     zk_certificates_t *certificates = baton;
-    char unusable[SETTING_BYTES];
+    zk_note_t unusable;
     bool is_asked = false;
 
     plat_thread_set_name("zk-certificates");
     zk_log_name_thread("certificates");
     do {
-        unusable[0] = '\0';
+        unusable.text[0] = '\0';
         for (int i = 0; i < certificates->count; i++) {
             item_t *item = &certificates->items[i];
 
-            check(item, unusable);
+            check(item, &unusable);
             if (is_asked || item->is.is_automatic)
                 reload(item);
             warn_of_end(item, ZK_TLS_AS_SERVER);
@@ -167,8 +171,8 @@ static void run(void *baton)
         if (certificates->config != NULL)
             renew_logins(certificates);
         if (certificates->jaas_failure[0] != '\0')
-            apr_cpystrn(unusable, "java.security.auth.login.config", sizeof(unusable));
-    } while (sleep_until_due(certificates, unusable, &is_asked));
+            zk_note(&unusable, APR_SUCCESS, UNUSABLE, 0, "", "java.security.auth.login.config");
+    } while (sleep_until_due(certificates, unusable.text, &is_asked));
 }
 
 /* ---- interface ---- */
@@ -242,12 +246,12 @@ bool zk_certificates_are_pending(zk_certificates_t *certificates)
 
 const char *zk_certificates_find_unusable(zk_certificates_t *certificates, apr_pool_t *pool)
 {
-    const char *setting;
+    const char *problem;
 
     if (certificates == NULL)
         return NULL;
     apr_thread_mutex_lock(certificates->lock);
-    setting = certificates->unusable[0] != '\0' ? apr_pstrdup(pool, certificates->unusable) : NULL;
+    problem = certificates->unusable[0] != '\0' ? apr_pstrdup(pool, certificates->unusable) : NULL;
     apr_thread_mutex_unlock(certificates->lock);
-    return setting;
+    return problem;
 }

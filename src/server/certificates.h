@@ -33,8 +33,8 @@ void zk_certificates_look(zk_certificates_t *certificates);
 /* From any thread: is such a request not completed yet?  NULL is accepted. */
 bool zk_certificates_are_pending(zk_certificates_t *certificates);
 
-/* From any thread: the name, in POOL, of a setting whose file has become unusable, so that the server could not start
- * again; NULL if there is none.  NULL is accepted. */
+/* From any thread: a sentence, in POOL, about a file that has become unusable, so that the server would not work after
+ * a restart; NULL if there is none.  NULL is accepted. */
 const char *zk_certificates_find_unusable(zk_certificates_t *certificates, apr_pool_t *pool);
 
 #endif

@@ -36,7 +36,7 @@ typedef struct zk_health_sources {
 typedef struct zk_health_readings {
     bool is_disk_hung, lacks_files, is_detached, is_log_lost, has_saved_again;
     bool has_failed_reload, has_public_client_port;
-    const char *unusable_setting; /* whose certificate or JAAS file is unusable; NULL: none */
+    const char *unusable_file;    /* what is wrong with a certificate or JAAS file; NULL: nothing */
     zk_space_level_t disk_space_level;
     int64_t disk_free_bytes, disk_full_in_ms, fsync_ms;
     int64_t outstanding;

@@ -104,6 +104,48 @@ void zk_tls_describe(zk_tls_report_t *report, const zk_tls_t *tls, apr_pool_t *p
     describe_all(report, &tls->contexts, &tls->settings, tls->warnings, pool);
 }
 
+void zk_tls_set_judge(zk_tls_t *tls, zk_tls_judge_t *judge, const void *baton)
+{
+    tls->judge = judge;
+    tls->judge_baton = baton;
+}
+
+static const char *find_fault(const zk_tls_t *tls, const zk_tls_contexts_t *contexts, apr_pool_t *pool)
+{
+    zk_tls_report_t report;
+
+    describe_all(&report, contexts, &tls->settings, tls->warnings, pool);
+    return tls->judge(tls->judge_baton, &report, pool);
+}
+
+static bool is_replaced(const zk_tls_t *tls, const zk_tls_contexts_t *contexts, zk_tls_role_t role)
+{
+    const X509 *present = SSL_CTX_get0_certificate(tls->contexts.of[role]);
+    const X509 *next = SSL_CTX_get0_certificate(contexts->of[role]);
+
+    return present != NULL && next != NULL && X509_cmp(present, next) != 0;
+}
+
+/* A change of only the trust store always applies, because it may withdraw the trust in a CA. */
+apr_status_t zk_tls_judge_renewal(const zk_tls_t *tls, const zk_tls_contexts_t *contexts, zk_note_t *note)
+{
+    apr_status_t rv = APR_SUCCESS;
+    apr_pool_t *scratch;
+    const char *fault;
+
+    if (tls->judge == NULL ||
+        !(is_replaced(tls, contexts, ZK_TLS_AS_SERVER) || is_replaced(tls, contexts, ZK_TLS_AS_CLIENT)))
+        return APR_SUCCESS;
+    ZK_ASSERT(apr_pool_create_unmanaged_ex(&scratch, zk_pool_abort, NULL) == APR_SUCCESS);
+    fault = find_fault(tls, contexts, scratch);
+    if (fault != NULL && find_fault(tls, &tls->contexts, scratch) == NULL) {
+        zk_note(note, APR_SUCCESS, "%s", fault);
+        rv = ZK_E_TLS;
+    }
+    apr_pool_destroy(scratch);
+    return rv;
+}
+
 apr_status_t zk_tls_inspect(zk_tls_report_t *report, const zk_tls_settings_t *settings,
                             apr_pool_t *pool, zk_note_t *note)
 {

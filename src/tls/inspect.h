@@ -32,6 +32,13 @@ void zk_tls_describe(zk_tls_report_t *report, const zk_tls_t *tls, apr_pool_t *p
 apr_status_t zk_tls_inspect(zk_tls_report_t *report, const zk_tls_settings_t *settings,
                             apr_pool_t *pool, zk_note_t *note);
 
+/* Returns why peers would reject the certificates of REPORT, in POOL; NULL if they would not. */
+typedef const char *zk_tls_judge_t(const void *baton, const zk_tls_report_t *report, apr_pool_t *pool);
+
+/* Keep a certificate that passes JUDGE instead of a new one that does not: zk_tls_check and zk_tls_reload then fail
+ * with ZK_E_TLS.  Call it before another thread uses TLS. */
+void zk_tls_set_judge(zk_tls_t *tls, zk_tls_judge_t *judge, const void *baton);
+
 /* Could the files of TLS be loaded now?  They are read if they have changed or were unusable, but they are not applied.
  * For the thread that calls zk_tls_reload.  Fails as zk_tls_create does. */
 apr_status_t zk_tls_check(zk_tls_t *tls, zk_note_t *note);

@@ -10,6 +10,7 @@
 
 #include "base/buffer.h"
 #include "tls/context.h"
+#include "tls/inspect.h"
 #include "tls/published.h"
 #include "tls/stamp.h"
 #include "tls/tls.h"
@@ -32,9 +33,14 @@ struct zk_tls {
     zk_tls_stamp_t stamp;          /* of the files that were read last; belongs to zk_tls_reload */
     zk_tls_stamp_t checked;        /* the same for zk_tls_check */
     bool is_unusable;              /* that check has failed */
+    zk_tls_judge_t *judge;         /* of renewed certificates; may be NULL */
+    const void *judge_baton;
     apr_thread_mutex_t *lock;      /* of all below */
     zk_tls_contexts_t contexts;
 };
+
+/* ZK_E_TLS if CONTEXTS would replace a certificate that passes the judge of TLS with one that does not. */
+apr_status_t zk_tls_judge_renewal(const zk_tls_t *tls, const zk_tls_contexts_t *contexts, zk_note_t *note);
 
 /* Bytes that tell a TLS record from other protocols. */
 enum { ZK_TLS_HEAD_BYTES = 5 };

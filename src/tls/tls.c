@@ -192,8 +192,11 @@ apr_status_t zk_tls_check(zk_tls_t *tls, zk_note_t *note)
 
     ZK_ASSERT(apr_pool_create_unmanaged_ex(&scratch, zk_pool_abort, NULL) == APR_SUCCESS);
     zk_tls_stamp_take(&stamp, &tls->settings, scratch);
-    if (tls->is_unusable || !zk_tls_stamp_is_equal(&stamp, &tls->checked))
+    if (tls->is_unusable || !zk_tls_stamp_is_equal(&stamp, &tls->checked)) {
         rv = zk_tls_contexts_create(&contexts, &tls->settings, apr_array_make(scratch, 2, sizeof(const char *)), note);
+        if (rv == APR_SUCCESS)
+            rv = zk_tls_judge_renewal(tls, &contexts, note);
+    }
     zk_tls_contexts_free(&contexts);
     apr_pool_destroy(scratch);
     if (rv == APR_SUCCESS && tls->is_unusable) /* corrected permissions do not change the stamp */
@@ -214,6 +217,11 @@ apr_status_t zk_tls_reload(zk_tls_t *tls, bool *has_changed, zk_note_t *note)
     rv = load(&contexts, tls, note);
     if (rv != APR_SUCCESS)
         return rv;
+    rv = zk_tls_judge_renewal(tls, &contexts, note);
+    if (rv != APR_SUCCESS) {
+        zk_tls_contexts_free(&contexts);
+        return rv;
+    }
     apr_thread_mutex_lock(tls->lock);
     former = tls->contexts;
     tls->contexts = contexts;

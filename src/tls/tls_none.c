@@ -49,6 +49,13 @@ apr_status_t zk_tls_reload(zk_tls_t *tls, bool *has_changed, zk_note_t *note)
                    "this build has no TLS: OpenSSL 3 was missing when it was made");
 }
 
+void zk_tls_set_judge(zk_tls_t *tls, zk_tls_judge_t *judge, const void *baton)
+{
+    (void)tls;
+    (void)judge;
+    (void)baton;
+}
+
 apr_status_t zk_tls_check(zk_tls_t *tls, zk_note_t *note)
 {
     bool has_changed;

@@ -270,6 +270,15 @@ def a_certificate_is_old(build):
     yield certificates.with_tls(standalone(build), authority).start()
 
 
+@trigger('SecurityFileUnusable', 'warning', 'is unusable')
+def a_key_store_is_overwritten(build):
+    authority = certificates.Authority(cleanup.folder())
+    store = authority.issue('server', '/CN=server', certificates.HERE)
+    server = certificates.with_tls(standalone(build), authority).start()
+    Path(store).write_text('no certificate')
+    yield server
+
+
 @trigger('WrongPasswords', 'warning', '11 wrong passwords')
 def a_client_has_an_outdated_password(build):
     server = standalone(build).start()

@@ -11,6 +11,7 @@ from ensemble import shadows
 from ensemble.lists import Reconfigurable
 from harness import certificates, cleanup, options
 from harness.network import is_listening
+from harness.processes import run
 from harness.server import JAVA
 from harness.waiting import PATIENCE, let_pass, wait_for
 from security import quorum
@@ -116,6 +117,22 @@ def test_a_replaced_certificate_is_shown_to_the_next_connection_and_no_link_ends
     load.wait_for_progress()
     assert ensemble.leader().sid == 3
     quorum.assert_nothing_lost(ensemble, load)
+
+
+@pytest.mark.parametrize('hosts, usage, cause', [(certificates.HERE, 'serverAuth', 'purpose'),
+                                                 ('DNS:other.example', '', 'not for the host')], ids=['usage', 'host'])
+def test_a_renewal_that_cannot_work_is_not_applied(secure, authority, ours, hosts, usage, cause):
+    ensemble = secure([ours] * 3)
+    own = authority.issue('own', '/O=Example/CN=first', certificates.HERE)
+    for member in ensemble:
+        member.cfg[KEY_STORE] = own
+    ensemble.start(leader=3)
+    os.replace(authority.issue('next', '/O=Example/CN=second', hosts, usage=usage), own)
+    for member in ensemble:
+        member.wait_for_log('would reject the new certificate')
+    wait_for(lambda: cause in run(ours, 'health', ensemble[1].config_path, code=None).stdout, 'the cause in health')
+    ensemble[3].kill()
+    assert ensemble.settle().leader().sid != 3
 
 
 def test_a_port_for_both_kinds_recognises_tls_whose_first_bytes_come_one_by_one(secure, authority, ours):
