@@ -48,8 +48,9 @@ def remount(folder, option):
 class Volume:
     """A FUSE mount at `path`, whose `process` can be suspended like a file server, or replaced."""
 
-    def __init__(self):
+    def __init__(self, cache_seconds=0):
         need('bindfs')
+        self._cache_seconds = cache_seconds
         if not os.access('/dev/fuse', os.W_OK):
             pytest.skip('this user cannot use FUSE')
         cleanup.enter(own_namespace())
@@ -58,7 +59,8 @@ class Volume:
         self.mount()
 
     def mount(self):
-        self.process = spawn('bindfs', '-f', '-o', 'attr_timeout=0,entry_timeout=0', self._files, self.path)
+        self.process = spawn('bindfs', '-f', '-o', 'attr_timeout=%d,entry_timeout=0' % self._cache_seconds, self._files,
+                             self.path)
         wait_for(self.path.is_mount, 'bindfs to mount')
 
     def disconnect(self):

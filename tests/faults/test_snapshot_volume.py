@@ -41,7 +41,7 @@ def test_writes_and_new_logs_do_not_wait_for_the_volume(ours, count):
 
 @pytest.mark.parametrize('elects_first', [False, True])
 def test_members_use_a_volume_that_is_mounted_again(ours, elects_first):
-    volume, ensemble = mounts.Volume(), Ensemble([ours] * 3)
+    volume, ensemble = mounts.Volume(cache_seconds=60), Ensemble([ours] * 3)
     for member in ensemble:
         put_snapshots_on(volume, member)
     Client(ensemble.start(leader=3)[3]).create('/before')
