@@ -30,6 +30,7 @@ typedef struct zk_health_sources {
     bool has_public_client_port;     /* other hosts can connect to a client port without a certificate */
     zk_certificates_t *certificates; /* may be NULL */
     const zk_health_trends_t *trends;
+    bool is_volume_hung; /* that of the snapshots and epochs */
 } zk_health_sources_t;
 
 /* The measurements from which this server's problems follow; -1: unknown, or not applicable. */

@@ -21,6 +21,7 @@
 enum {
     JOBS_MAX = 1024,
     CHUNKS_UNDER_WAY_MAX = 4,
+    HUNG_MS = 10000,
     /* Between two updates of the marker in the data directory that shows that this server runs. */
     TOUCH_MS = 600000,
     /* Between two purges while another program has a file open that is to be removed, or while a disk stays full. */
@@ -98,6 +99,7 @@ struct zk_snapshot_thread {
     atomic_int loss;  /* a zk_files_loss_t */
     atomic_int space_level; /* a zk_space_level_t */
     _Atomic(int64_t) free_bytes, full_in_ms;
+    _Atomic(int64_t) job_ms; /* when the current job began; 0: there is none, or it purges, which can take long */
 };
 
 static bool is_repairable(zk_files_loss_t loss)
@@ -288,8 +290,8 @@ static void attempt_purge(zk_snapshot_thread_t *thread, zk_purge_t kind)
     apr_status_t rv;
 
     apr_pool_create_ex(&scratch, thread->pool, zk_pool_abort, NULL);
-    rv =
-        zk_store_purge_own(thread->store, thread->retain_count, kind, purged, NULL, scratch, &note);
+    atomic_store(&thread->job_ms, 0);
+    rv = zk_store_purge_own(thread->store, thread->retain_count, kind, purged, NULL, scratch, &note);
     report_purge(thread, rv, &note);
     thread->was_in_use = plat_status_is_in_use(rv);
     if (thread->purge_retry_ms == 0 || kind >= thread->put_off_kind) {
@@ -458,6 +460,7 @@ static void run(void *baton)
     zk_log_name_thread("Snapshot Thread");
     zk_file_set_patience(ZK_PATIENCE_ENDLESS);
     while ((job = zk_worker_wait_job(&thread->worker)) != NULL) {
+        atomic_store(&thread->job_ms, plat_monotonic_ms());
         switch (job->kind) {
         case JOB_BEGIN:
             do_begin(thread, job);
@@ -482,6 +485,7 @@ static void run(void *baton)
             check_files(thread);
             break;
         }
+        atomic_store(&thread->job_ms, 0);
         zk_free(job);
     }
     drop_file(thread);
@@ -631,6 +635,13 @@ bool zk_snapshot_thread_is_log_lost(zk_snapshot_thread_t *thread)
 bool zk_snapshot_thread_has_saved_again(zk_snapshot_thread_t *thread)
 {
     return atomic_load(&thread->has_saved_again);
+}
+
+bool zk_snapshot_thread_is_hung(zk_snapshot_thread_t *thread)
+{
+    const int64_t since_ms = thread != NULL ? atomic_load(&thread->job_ms) : 0;
+
+    return since_ms != 0 && plat_monotonic_ms() - since_ms > HUNG_MS;
 }
 
 bool zk_snapshot_thread_has_room(const zk_snapshot_thread_t *thread)

@@ -76,6 +76,7 @@ struct zk_store {
     zk_disk_faults_t *faults;  /* NULL except in tests */
     apr_thread_mutex_t *files; /* held while deciding which files to remove; NULL with a single
                                 * thread */
+    _Atomic(int64_t) snapshot_dir_bytes; /* at the last zk_store_measure; 0: unknown */
     struct zk_needed *needed;  /* see needed.h; NULL: the store was not opened */
     zk_verified_t verified[ZK_STORE_VERIFIED_MAX]; /* used by the purging thread only */
     int64_t kept_zxid;     /* data files up to this one are not purged before `kept_until_ms` */
@@ -163,6 +164,9 @@ apr_status_t zk_store_settle_tail(const zk_store_t *store, const char *path, int
 /* Lock the set of files: while one thread decides which to remove, no other removes any. */
 void zk_store_hold_files(zk_store_t *store);
 void zk_store_let_files_go(zk_store_t *store);
+
+/* Measure a separate snapshot directory for zk_store_sizes, whose callers must not wait for its volume. */
+void zk_store_measure(zk_store_t *store, apr_pool_t *scratch);
 
 /* The zxid up to which another server's files are kept at wall-clock NOW_MS; -1: there are none. */
 int64_t zk_store_kept_zxid(const zk_store_t *store, int64_t now_ms);
