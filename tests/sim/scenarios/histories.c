@@ -346,6 +346,31 @@ static void forked_without_logs(sim_t *sim, int variant)
     meet(sim, old, 0);
 }
 
+/* Two servers hold another history than the third, which has the best vote and starts first or second. */
+static void refusers_wait(sim_t *sim, int variant)
+{
+    sim_server_t *old = begin_again(sim, variant, 3);
+    sim_server_t *first = &sim->servers[(variant + 1) % 3], *last = &sim->servers[(variant + 2) % 3];
+
+    rest_with_znodes(sim, first);
+    story_all_off(sim);
+    story_on(sim, variant % 2 == 0 ? old : first);
+    story_pass(sim, 100);
+    story_on(sim, variant % 2 == 0 ? first : old);
+    story_pass(sim, 150 * variant);
+    story_on(sim, last);
+    for (int i = 0; i < 100 && !sim->failed; i++) {
+        story_pass(sim, 100);
+        if (sim_server_serves(sim, first) || sim_server_serves(sim, last))
+            sim_fail(sim, "the servers that refuse server %" PRId64 " have elected each other", old->sid);
+    }
+    story_off(sim, old);
+    story_hush(sim, false);
+    story_leader(sim, 2);
+    replace_disk(old);
+    story_on(sim, old);
+}
+
 /* Two servers begin empty beside the restored data of the third. */
 static void restored_beside_new(sim_t *sim, int variant)
 {
@@ -595,6 +620,8 @@ const story_t sim_stories_histories[] = {
      unrelated_without_logs, 3},
     {"forked", "the leader's latest change shows a fork of the same history", "change_not_compared", current_release,
      forked_without_logs, 3},
+    {"refusers wait", "servers that refuse the best candidate do not elect each other", "refusers_elect_each_other",
+     long_memory, refusers_wait, 12},
     {"restored kept", "an unrelated tree does not replace restored data", "restored_not_compared", current_release,
      restored_beside_new, 3},
     {"refused", "a server that was refused wins no election", "refused_member_wins", short_memory,
