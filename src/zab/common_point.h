@@ -9,7 +9,7 @@
  *   agrees where the leader's DIFF or TRUNC continues                     accept
  *   has no client's znode                                                 accept only a snapshot
  *   differs, was refused by this leader, or has data that no quorum has
- *     acknowledged, and
+ *     acknowledged (unless it was never a member, and both began alike), and
  *     the leader is not known to have the last write of its clients       refuse
  *   otherwise                                                             accept only a snapshot
  *
@@ -52,6 +52,7 @@ typedef struct zk_evidence {
     bool has_points;   /* the leader describes its history */
     bool trees_agree;  /* at `offered` */
     bool had_tree;     /* the leader once had a tree that the learner has had since its last write */
+    bool began_alike;  /* the learner has the leader's oldest top-level znode */
     bool lacks_write;  /* the leader certainly lacks the learner's last write */
     bool lacks_commit; /* the leader lacks a transaction that the learner has seen committed */
     bool was_refused;  /* the leader has refused to follow a server with the learner's history */

@@ -52,7 +52,6 @@ void zk_zab_history_reset(zk_zab_history_t *history, int64_t zxid)
     history->base = zxid;
     history->dropped = (zk_history_end_t){.last.mark.zxid = zxid, .write.mark.zxid = zxid};
     memset(&history->past, 0, sizeof(history->past));
-    memset(&history->origin, 0, sizeof(history->origin));
     history->marks_count = 0;
 }
 
@@ -118,13 +117,6 @@ static zk_point_t make_point(int64_t zxid, zk_str_t payload, zk_tree_state_t tre
 static zk_point_t point_of(const zk_proposal_t *proposal)
 {
     return make_point(proposal->zxid, zk_zab_history_bytes(proposal->payload), proposal->tree);
-}
-
-void zk_zab_history_offer_origin(zk_zab_history_t *history, int64_t zxid, zk_tree_state_t tree)
-{
-    if (tree.is_known &&
-        (!history->origin.tree.is_known || zk_zxid_epoch(zxid) == 0 || zxid < history->origin.mark.zxid))
-        history->origin = (zk_point_t){.mark.zxid = zxid, .tree = {.digest = tree.digest, .is_known = true}};
 }
 
 static void extend(zk_history_end_t *end, zk_point_t point, zk_str_t payload)

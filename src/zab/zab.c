@@ -144,12 +144,6 @@ void zk_zab_load_txn(zk_zab_t *zab, int64_t zxid, zk_blob_t *payload)
 void zk_zab_load_past(zk_zab_t *zab, int64_t zxid, zk_str_t payload)
 {
     zk_zab_history_add_past(&zab->history, zxid, payload);
-    if (zk_zxid_epoch(zxid) > 0 && zk_zxid_counter(zxid) == 1) { /* an ensemble begins by opening a session */
-        zk_blob_t *blob = zk_blob_copy(payload.data, zk_str_size(payload));
-
-        zk_zab_history_offer_origin(&zab->history, zxid, zk_common_point_of_record(zxid, blob, zab->arena).tree);
-        zk_blob_release(blob);
-    }
 }
 
 void zk_zab_applied(zk_zab_t *zab, uint64_t digest, bool is_exact)
@@ -161,7 +155,6 @@ void zk_zab_applied(zk_zab_t *zab, uint64_t digest, bool is_exact)
         zk_zab_history_at(history, history->delivered - 1)->tree = tree;
     else
         history->dropped.last.tree = tree;
-    zk_zab_history_offer_origin(history, zk_zab_history_before(history, history->delivered), tree);
 }
 
 void zk_zab_held(zk_zab_t *zab, int64_t zxid)

@@ -74,3 +74,20 @@ def test_a_late_member_with_the_same_initial_snapshot_joins(ours, restarts):
         offset = ensemble[2].log_size()
         launch(ensemble, 1, 2).settle()[2].wait_for_log('Snapshot taken', offset)
     assert '/app' in same_tree(launch(ensemble, 3).settle())
+
+
+@pytest.mark.parametrize('copies, order', [((2, 3), (1, 2, 3)), ((2,), (2, 3, 1))], ids=['two copies', 'one is empty'])
+def test_earlier_copies_follow_the_original_that_has_purged_its_logs(ours, copies, order):
+    ensemble = steps.patient([ours] * 3)
+    run_alone(ensemble[1], lambda client: [client.create('/app'), client.set('/app', b'old')])
+    for sid in copies:
+        shutil.copytree(files_of(ensemble[1]), files_of(ensemble[sid]))
+    run_alone(ensemble[1], lambda client: [client.set('/app', b'new'), client.create('/app/new')])
+    last = snapshots(ensemble[1])[-1]
+    run_alone(ensemble[1], lambda _: wait_for(lambda: snapshots(ensemble[1])[-1] != last, 'the snapshot of the start'))
+    for file in logs(ensemble[1]) + snapshots(ensemble[1])[:-1]:
+        file.unlink()
+    (files_of(ensemble[1]) / 'paddock.zxid').unlink(missing_ok=True)
+    for sid in order:
+        ensemble[sid].launch().wait_for_log('LOOKING')
+    assert '/app/new' in same_tree(ensemble.settle())
