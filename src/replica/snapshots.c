@@ -26,7 +26,7 @@
  * on between the steps, and the walk still shows the state at the zxid where it began.  The session
  * table is encoded at once, at that same zxid.  No second snapshot begins while one is under way.
  *
- * Facts: upstream SyncRequestProcessor.java; docs/developing/storage-format.md. */
+ * Facts: upstream SyncRequestProcessor.java; docs/developing/data-safety.md. */
 #include "replica/snapshots.h"
 
 #include <inttypes.h>

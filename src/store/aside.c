@@ -19,7 +19,7 @@
  *   2. Directories are synced even if there was no file to rename: an earlier attempt may have
  *      renamed files and ended before the sync.
  *
- * Facts: Util.java (getZxidFromName); docs/developing/storage-format.md. */
+ * Facts: Util.java (getZxidFromName); docs/developing/data-safety.md. */
 #include "store/datadir.h"
 
 #include <inttypes.h>

@@ -9,7 +9,7 @@
  * skipped.  The last ones that repeat are compared with the first copies, because logs of two
  * histories overlap in the same way.
  *
- * Rules for each kind of damage: docs/developing/storage-format.md, "Damage".
+ * Rules for each kind of damage: docs/developing/data-safety.md, "Damage".
  *
  * Facts: FileTxnLog.java (FileTxnIterator). */
 #include "store/replay.h"

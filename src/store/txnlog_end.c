@@ -5,7 +5,7 @@
  * power failure can lose whole blocks too, but the file does not show whether they were synced, so they count as
  * damage: a member that dropped them could vote without writes that it has acknowledged.
  *
- * The rules are listed in docs/developing/storage-format.md, "Damage". */
+ * The rules are listed in docs/developing/data-safety.md, "Damage". */
 #include "store/txnlog_end.h"
 
 #include <apr_lib.h>

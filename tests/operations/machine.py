@@ -17,8 +17,8 @@ PARTS = {'data': ['dataDir'], 'log': ['dataLogDir'], 'both': ['dataDir', 'dataLo
 LOCK_FILES = ('paddock.lock', 'paddock.owner')  # a server takes the lock before it reads its data
 LOG_IS_GONE = 'its transaction log is gone'
 
-# What can happen to a directory of a running server. These are the rows of the table in
-# docs/developing/server-internals.md.
+# What can happen to a directory of a running server. These are rows of the table "The directory is moved, deleted or
+# replaced" in docs/developing/data-safety.md.
 MOVED, EMPTIED, LOST = 'moved', 'emptied', 'lost'
 
 
