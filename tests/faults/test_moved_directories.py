@@ -153,6 +153,17 @@ def test_an_emptied_directory_is_used_again_for_the_next_write(ours, split, has_
     assert names(server.start()) == {'old', 'later'}
 
 
+def test_an_emptied_data_directory_beside_a_closed_log_is_used_again(ours):
+    server = Server(ours, {'txnLogSizeLimitInKb': '100'}, split=True).start()
+    Client(server).create('/old', bytes(150000))  # ends the log
+    with server.paused():
+        empty(directories(server)[0])
+    server.wait_for_log('The data directory')
+    Client(server).create('/later')
+    server.kill()
+    assert names(server.start()) == {'old', 'later'}
+
+
 def test_a_reset_is_not_undone_however_late_the_restart_is(ours):
     server = started_with_data(Server(ours, {'snapCount': '10'}))
     with server.paused():
