@@ -2,11 +2,12 @@
 
 import contextlib
 import os
+import shutil
 import signal
 from pathlib import Path
 
 from archive import mounts
-from harness import processes
+from harness import cleanup, processes
 from harness.certificates import Authority
 from harness.disk import Disk
 from harness.ensemble import Ensemble
@@ -35,6 +36,7 @@ class Breakable(Ensemble):
             member.prefix = [*member.prefix, 'sh', '-c', f'mount --bind {member.hosts_file} /etc/hosts && '
                              f'mount --bind {switch} /etc/nsswitch.conf && exec "$@"', 'sh']
             member.cfg.update(self.authority.settings(f'zk{member.sid}', 'ssl.quorum.'), dataLogDir=member.volume)
+            member.trust = member.cfg['ssl.quorum.trustStore.location'] = shutil.copy(self.authority.path('ca.pem'), member.home)
             for each in self:
                 member.cfg[f'server.{each.sid}'] = f'zk{each.sid}.test:{each.quorum_port}:{each.election_port}'
             self.set_dns(member)
@@ -46,12 +48,22 @@ class Breakable(Ensemble):
                                              for each in self))
 
     def set_certificate(self, member, host=None, **options):
-        """Gives MEMBER a new certificate for HOST, by default its own."""
+        """Gives MEMBER a new certificate for HOST, by default its own.
+
+        A server keeps a certificate that passes its checks, so a running one trusts another CA meanwhile."""
         name = f'zk{member.sid}'
         issued = self.authority.issue('new', '/CN=' + name, 'DNS:' + (host or name + '.test'), **options)
-        os.replace(issued, self.authority.path(name + '.pem'))
         if member.alive():
+            self._install(member, Authority(cleanup.folder(), subject='/CN=Other CA').path('ca.pem'), member.trust)
+        self._install(member, issued, self.authority.path(name + '.pem'))
+        self._install(member, shutil.copy(self.authority.path('ca.pem'), cleanup.folder()), member.trust)
+
+    def _install(self, member, source, target):
+        offset = member.log_size() if member.alive() else None
+        os.replace(source, target)
+        if offset is not None:
             member.proc.send_signal(signal.SIGHUP)
+            member.wait_for_log('were read again', offset)
 
     def fill_disk(self, member):
         with contextlib.suppress(OSError), open(member.volume / 'filler', 'ab') as filler:
