@@ -110,12 +110,16 @@ void zk_tls_set_judge(zk_tls_t *tls, zk_tls_judge_t *judge, const void *baton)
     tls->judge_baton = baton;
 }
 
-static const char *find_fault(const zk_tls_t *tls, const zk_tls_contexts_t *contexts, apr_pool_t *pool)
+static bool has_fault(const zk_tls_t *tls, const zk_tls_contexts_t *contexts, apr_pool_t *scratch, zk_note_t *note)
 {
     zk_tls_report_t report;
+    const char *fault;
 
-    describe_all(&report, contexts, &tls->settings, tls->warnings, pool);
-    return tls->judge(tls->judge_baton, &report, pool);
+    describe_all(&report, contexts, &tls->settings, tls->warnings, scratch);
+    fault = tls->judge(tls->judge_baton, &report, scratch);
+    if (fault != NULL)
+        zk_note(note, APR_SUCCESS, "%s", fault);
+    return fault != NULL;
 }
 
 static bool is_replaced(const zk_tls_t *tls, const zk_tls_contexts_t *contexts, zk_tls_role_t role)
@@ -131,17 +135,13 @@ apr_status_t zk_tls_judge_renewal(const zk_tls_t *tls, const zk_tls_contexts_t *
 {
     apr_status_t rv = APR_SUCCESS;
     apr_pool_t *scratch;
-    const char *fault;
 
     if (tls->judge == NULL ||
         !(is_replaced(tls, contexts, ZK_TLS_AS_SERVER) || is_replaced(tls, contexts, ZK_TLS_AS_CLIENT)))
         return APR_SUCCESS;
     ZK_ASSERT(apr_pool_create_unmanaged_ex(&scratch, zk_pool_abort, NULL) == APR_SUCCESS);
-    fault = find_fault(tls, contexts, scratch);
-    if (fault != NULL && find_fault(tls, &tls->contexts, scratch) == NULL) {
-        zk_note(note, APR_SUCCESS, "%s", fault);
+    if (!has_fault(tls, &tls->contexts, scratch, NULL) && has_fault(tls, contexts, scratch, note))
         rv = ZK_E_TLS;
-    }
     apr_pool_destroy(scratch);
     return rv;
 }
