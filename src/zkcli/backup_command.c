@@ -5,6 +5,8 @@
  * has arrived whole and was read again.
  *
  * Callbacks of answers may come after the command has ended: then the last one frees the transfer. */
+#include "zkcli/backup_command.h"
+
 #include <inttypes.h>
 #include <string.h>
 #include <apr_file_io.h>
@@ -35,6 +37,7 @@ typedef struct transfer {
     int64_t asked, taken; /* bytes */
     int waiting;          /* answers still to come */
     int64_t znodes;       /* read again */
+    bool has_data;        /* one of them is outside /zookeeper */
     bool is_over;
     bool is_abandoned;
     int32_t code;   /* the server's, or of the connection */
@@ -150,10 +153,11 @@ static apr_status_t count_znode(void *baton, zk_str_t path, zk_str_t data, int64
 {
     transfer_t *transfer = baton;
 
-    (void)path;
     (void)data;
     (void)acl_id;
     (void)stat;
+    if (path.length > 1 && !zk_cli_is_below(path, zk_str("/zookeeper")))
+        transfer->has_data = true;
     if (++transfer->znodes % ZNODES_AT_ONCE != 0)
         return APR_SUCCESS;
     zk_cli_show_progress(transfer->shell, "backup: %" PRId64 " znodes verified", transfer->znodes);
@@ -188,7 +192,7 @@ static int tell_code(zk_shell_t *shell, int32_t code, bool has_begun)
     }
 }
 
-static int finish(transfer_t *transfer)
+static int finish(transfer_t *transfer, zk_cli_backup_summary_t *summary)
 {
     const zk_store_sink_t sink = {.baton = transfer, .node = count_znode};
     zk_shell_t *shell = transfer->shell;
@@ -211,9 +215,7 @@ static int finish(transfer_t *transfer)
     }
     if (!is_whole)
         return tell_code(shell, transfer->code, transfer->size > 0);
-    zk_buffer_printf(&shell->out,
-                     "%s: %" PRId64 " znodes at zxid 0x%" PRIx64 ", %" PRId64 " bytes\n",
-                     transfer->name, info.nodes_count - 1, (uint64_t)transfer->zxid, bytes);
+    *summary = (zk_cli_backup_summary_t){info.nodes_count - 1, transfer->zxid, bytes, transfer->has_data};
     return ZK_CLI_OK;
 }
 
@@ -243,7 +245,7 @@ static bool has_place(zk_shell_t *shell, const char *name)
     return false;
 }
 
-static bool may_write(zk_shell_t *shell, const char *name, bool replaces)
+bool zk_cli_may_write_backup(zk_shell_t *shell, const char *name, bool replaces)
 {
     apr_finfo_t info;
     apr_status_t rv = apr_stat(&info, name, APR_FINFO_TYPE, shell->scratch);
@@ -260,21 +262,13 @@ static bool may_write(zk_shell_t *shell, const char *name, bool replaces)
     return false;
 }
 
-int zk_cli_run_backup(zk_shell_t *shell, const zk_arguments_t *arguments)
+int zk_cli_download_backup(zk_shell_t *shell, const char *name, zk_cli_backup_summary_t *summary)
 {
-    transfer_t *transfer;
-    int32_t code;
+    transfer_t *transfer = zk_calloc(1, sizeof(*transfer));
     int exit_code;
 
-    if (!may_write(shell, arguments->words[0], zk_arguments_has(arguments, "o")))
-        return ZK_CLI_FAILED;
-    /* a member that lags has every write that was acknowledged before */
-    code = zk_client_sync(shell->client, zk_str("/"), shell->arena);
-    if (code == ZK_CODE_AUTH_FAILED || code == ZK_CODE_SESSION_CLOSED_REQUIRE_SASL_AUTH)
-        return zk_cli_finish(shell, code, "/");
-    transfer = zk_calloc(1, sizeof(*transfer));
     transfer->shell = shell;
-    transfer->name = arguments->words[0];
+    transfer->name = name;
     transfer->arena = zk_arena_create();
     ask(transfer, -1);
     while (!transfer->is_over && !plat_interrupt_seen()) {
@@ -285,12 +279,37 @@ int zk_cli_run_backup(zk_shell_t *shell, const zk_arguments_t *arguments)
             zk_cli_show_progress(shell, "backup: %" PRId64 " of %" PRId64 " MB",
                                  transfer->taken >> 20, transfer->size >> 20);
     }
-    exit_code = finish(transfer);
-    if (exit_code == ZK_CLI_OK && code == ZK_CODE_NOT_READ_ONLY)
-        zk_buffer_printf(&shell->err, "warning: this server cannot store writes. In an ensemble, other members may "
-                                      "have later writes, so back them up too\n");
+    exit_code = finish(transfer, summary);
     transfer->is_abandoned = true;
     if (transfer->waiting == 0)
         free_transfer(transfer);
     return exit_code;
+}
+
+void zk_cli_print_backup(zk_shell_t *shell, const char *name, const zk_cli_backup_summary_t *summary)
+{
+    zk_buffer_printf(&shell->out, "%s: %" PRId64 " znodes at zxid 0x%" PRIx64 ", %" PRId64 " bytes\n", name,
+                     summary->znodes, (uint64_t)summary->zxid, summary->bytes);
+}
+
+int zk_cli_run_backup(zk_shell_t *shell, const zk_arguments_t *arguments)
+{
+    zk_cli_backup_summary_t summary = {0};
+    int32_t code;
+    int exit_code;
+
+    if (!zk_cli_may_write_backup(shell, arguments->words[0], zk_arguments_has(arguments, "o")))
+        return ZK_CLI_FAILED;
+    /* a member that lags has every write that was acknowledged before */
+    code = zk_client_sync(shell->client, zk_str("/"), shell->arena);
+    if (code == ZK_CODE_AUTH_FAILED || code == ZK_CODE_SESSION_CLOSED_REQUIRE_SASL_AUTH)
+        return zk_cli_finish(shell, code, "/");
+    exit_code = zk_cli_download_backup(shell, arguments->words[0], &summary);
+    if (exit_code != ZK_CLI_OK)
+        return exit_code;
+    zk_cli_print_backup(shell, arguments->words[0], &summary);
+    if (code == ZK_CODE_NOT_READ_ONLY)
+        zk_buffer_printf(&shell->err, "warning: this server cannot store writes. In an ensemble, other members may "
+                                      "have later writes, so back them up too\n");
+    return ZK_CLI_OK;
 }

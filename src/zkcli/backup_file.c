@@ -165,7 +165,7 @@ apr_status_t zk_cli_backup_file_finish(zk_cli_backup_file_t *file, int64_t zxid,
         rv = finish_output(&file->whole, note);
     if (rv == APR_SUCCESS)
         rv = zk_snapshot_read(file->whole.path, INT32_MAX, sink, info, file->pool, note);
-    if (rv == APR_SUCCESS && info->last_zxid != zxid)
+    if (rv == APR_SUCCESS && zxid != ZK_CLI_BACKUP_ANY_ZXID && info->last_zxid != zxid)
         rv = zk_note(note, ZK_E_CORRUPT,
                      "the file is of zxid 0x%" PRIx64 ", not of 0x%" PRIx64 " as the server says",
                      (uint64_t)info->last_zxid, (uint64_t)zxid);

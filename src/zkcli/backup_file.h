@@ -19,6 +19,9 @@ apr_status_t zk_cli_backup_file_begin(zk_cli_backup_file_t **file, const char *n
 /* Add the next PART.  After a failure only zk_cli_backup_file_drop is left. */
 apr_status_t zk_cli_backup_file_add(zk_cli_backup_file_t *file, zk_str_t part, zk_note_t *note);
 
+/* A ZXID for zk_cli_backup_file_finish that disables the comparison. */
+#define ZK_CLI_BACKUP_ANY_ZXID INT64_MIN
+
 /* Every part was added: read the whole file into SINK, check that it is of ZXID, and give it its name; a file that
  * has the name is replaced.  INFO tells what is in it, *BYTES its size.  After a failure there is no new file. */
 apr_status_t zk_cli_backup_file_finish(zk_cli_backup_file_t *file, int64_t zxid,

@@ -28,6 +28,7 @@ enum { SURVEY = OURS | ZK_CLI_ENDS_SESSION };
     "its children before the session can have expired, also if zkcli is killed.\n"                                     \
     "Exit codes: that of COMMAND; 124 the time of -t is over, 125 lost while COMMAND ran, 126 COMMAND cannot be run, " \
     "127 it was not found."
+#define RCLONE_OPTION {"--rclone-config", "FILE", "rclone's configuration, with the credentials", ZK_OPTION_NOT_EMPTY}
 #define STAT_OPTION FLAG("-s", "also print the stat")
 
 const zk_cli_command_t zk_cli_commands[] = {
@@ -56,6 +57,20 @@ const zk_cli_command_t zk_cli_commands[] = {
              OPTIONS(FLAG("-o", "overwrite the file if it exists")),
              .examples = "backup backup-2026-12-24.gz\n"
                          "backup -o latest.gz\n")},
+    {COMMAND(backup_job, OURS | ZK_CLI_ENDS_SESSION, "backup-job",
+             .usage = "[--keep count] [--keep-for duration] [--rclone-config file] [--metrics-file file] location",
+             .arguments = "LOCATION",
+             .purpose = "store a backup in a directory or with rclone, and delete old backups",
+             .details = "LOCATION is an existing directory, or REMOTE:PATH for rclone. The backup is verified, and "
+                        "named after its time. An older backup is deleted if --keep or --keep-for is given and neither "
+                        "keeps it. Nothing is deleted after a failure.",
+             OPTIONS(VALUE("--keep", "COUNT", "keep this many of the newest backups"),
+                     VALUE("--keep-for", "DURATION", "keep the backups of this period, such as 12h or 30d"),
+                     RCLONE_OPTION,
+                     {"--metrics-file", "FILE", "write the time of the last success here, for Prometheus",
+                      ZK_OPTION_NOT_EMPTY}),
+             .examples = "backup-job --keep 14 --metrics-file backup.prom /mnt/backups\n"
+                         "backup-job --keep-for 30d --rclone-config rclone.conf store:backups/zk\n")},
     {COMMAND(close, UPSTREAM, "close",
              .usage = "",
              .purpose = "close the session without exiting",
@@ -152,6 +167,15 @@ const zk_cli_command_t zk_cli_commands[] = {
              OPTIONS(FLAG("-k", "keep going: skip unreadable znodes")),
              .examples = "export /app app.json\n"
                          "export -k / everything.json\n")},
+    {COMMAND(fetch_backup, ZK_CLI_IS_OURS, "fetch-backup",
+             .usage = "[-o] [--rclone-config file] source file",
+             .arguments = "SOURCE FILE",
+             .purpose = "copy a stored backup to a file, and verify it",
+             .details = "SOURCE is a location of backup-job, for its newest backup with data, or the path of one "
+                        "backup, which ends in .gz. No server is needed. Restore FILE with 'zktool recover'.",
+             OPTIONS(FLAG("-o", "overwrite the file if it exists"), RCLONE_OPTION),
+             .examples = "fetch-backup --rclone-config rclone.conf store:backups/zk newest.gz\n"
+                         "fetch-backup -o /mnt/backups/paddock-20261224T030000.123Z.gz backup.gz\n")},
     {COMMAND(find, OURS, "find",
              .usage = "[-name glob] [-path glob] [-data text] [-kind kind] [-larger bytes] [-d depth] [-n count] path",
              .arguments = "PATH",

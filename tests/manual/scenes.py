@@ -7,6 +7,7 @@ from types import SimpleNamespace
 
 from kazoo.security import READ_ACL_UNSAFE
 
+from archive.s3 import S3
 from harness.kazoo_client import connect, disconnect
 from harness.load import Load
 from harness.trees import read_tree
@@ -164,6 +165,17 @@ def archive(reader, box):
             'zktool recover --to new --ids 1,2,3 /mnt/archive && '
             'for id in 1 2 3; do mv new/$id pseudo-cluster/$id/data; done && zkServer.sh pseudo-cluster start')
     assert box.run('zkcli -q ls /').split() == ['a', 'zookeeper']
+
+
+@scene('backup.md#Scheduled backups')
+def scheduled_backups(reader, box):
+    s3 = S3()
+    standalone(box, SUPERUSER)
+    box.write('super.txt', 'super:PASSWORD\n')
+    box.write('rclone.conf', reader.page.block('[store]').replace('https://s3.example.org', 'http://127.0.0.1:%d' % s3.port))
+    box.run('mkdir /mnt/backups && zkcli -q create -p /app/a')
+    reader.read_on()
+    assert '[a]' in box.run('zktool ls /app restored-data')
 
 
 @scene('backup.md')

@@ -1,0 +1,282 @@
+"""Tests `zkcli backup-job` and `zkcli fetch-backup`, with a directory and with S3."""
+
+import os
+import random
+import re
+import shutil
+import time
+from pathlib import Path
+
+import pytest
+
+from archive.mounts import tmpfs
+from archive.s3 import NEW_RCLONE, S3, SECRET
+from harness import cleanup, wire as w
+from harness.client import Client
+from harness.ensemble import Ensemble
+from harness.network import free_port
+from harness.processes import environment, kill, need, run, spawn
+from harness.relay import Relay
+from harness.server import SUPER_AUTH, Server
+from harness.waiting import wait_for
+
+NAME = re.compile(r'paddock-\d{8}T\d{6}\.\d{3}Z(-empty)?\.gz')
+REMOTE = 'store:backups/zk'
+FOREIGN = {'backup.gz', 'paddock-latest.gz', 'paddock-20200101T000000.000Z.gz.keep', 'my-paddock-20200101T000000.000Z.gz',
+           'partial-paddock-notes.gz', 'x' * 255}
+
+
+def named(days_ago, form='paddock-%s.gz'):
+    return form % time.strftime('%Y%m%dT%H%M%S.000Z', time.gmtime(time.time() - days_ago * 86400))
+
+
+def partial(days_ago):
+    return named(days_ago, 'partial-paddock-%s-0a1b2c3d.gz.part.gz')
+
+
+def plant(directory, names):
+    directory.mkdir(exist_ok=True)
+    for name in names:
+        (directory / name).write_text('old')
+    return set(names)
+
+
+def files(directory):
+    return set(os.listdir(directory))
+
+
+def fill(server, count=1500, size=1000):
+    chance = random.Random(1)
+    Client(server).do_all(w.CREATE, (w.create('/n%d' % i, chance.randbytes(size)) for i in range(count)))
+    return server
+
+
+class Commands:
+    """Runs the two commands with their own temporary directory. rclone does not retry, and gets no S3 settings
+    from the developer's environment."""
+
+    def __init__(self, build, address):
+        self.cli, self.address, self.temporary = build.cli, address, Path(cleanup.folder())
+        self.env = environment(**{name: None for name in os.environ if name.startswith(('AWS_', 'RCLONE_'))})
+        self.env.update(TMPDIR=str(self.temporary), HOME=cleanup.folder(), RCLONE_RETRIES='1', RCLONE_LOW_LEVEL_RETRIES='1')
+
+    def words(self, *words, before=()):
+        return self.cli, '-log', 'error', '-server', self.address, *before, *words
+
+    def job(self, *words, code=0, before=()):
+        return run(*self.words('backup-job', *words, before=before), code=code, env=self.env, merged=True).stdout
+
+    def new(self, *words, **options):
+        """The name of the backup that a successful job stores."""
+        return NAME.search(self.job(*words, **options))[0]
+
+    def fetch(self, *words, code=0):
+        return run(*self.words('fetch-backup', *words), code=code, env=self.env, merged=True).stdout
+
+
+@pytest.fixture
+def out(folder):
+    return Path(folder)
+
+
+@pytest.fixture(scope='module')
+def filled(ours):
+    return fill(Server(ours).start())
+
+
+@pytest.fixture
+def zk(build, filled):
+    return Commands(build, filled.address)
+
+
+# ---- retention
+
+@pytest.mark.parametrize('options, kept', [
+    ([], 4), (['--keep', 1], 0), (['--keep', 3], 2), (['--keep', 9], 4), (['--keep-for', '1h'], 0),
+    (['--keep-for', '25d'], 3), (['--keep', 2, '--keep-for', '15d'], 2), (['--keep', 4, '--keep-for', '15d'], 3)])
+def test_a_backup_stays_if_either_option_keeps_it(zk, out, options, kept):
+    old = [named(days) for days in (1, 10, 20, 30)]
+    others = plant(out, [*FOREIGN, partial(0.5)])
+    plant(out, [*old, partial(2), named(0.5, 'paddock-%s-empty.gz')])
+    new = zk.new(*options, out)
+    assert files(out) == {new, *old[:kept], *others}
+    assert (out / new).stat().st_mode & 0o777 == 0o600
+
+
+def test_backups_with_a_later_time_are_neither_counted_nor_deleted(zk, out):
+    kept = plant(out, [named(-2), named(-1), named(1)])
+    plant(out, [named(2)])
+    said = zk.job('--keep', 2, out)
+    assert 'check the clocks' in said
+    assert files(out) == {NAME.search(said)[0], *kept}
+
+
+def test_an_empty_tree_displaces_no_backup_and_is_not_the_newest(build, zk, server, out):
+    empty, copy = Commands(build, server.address), cleanup.folder() + '/copy.gz'
+    assert 'the tree is empty' in empty.job(out)
+    assert 'no backup with data' in zk.fetch(out, copy, code=1)
+    kept = {zk.new(out), *plant(out, [named(9)])}
+    for _ in range(2):
+        new = empty.new('--keep', 1, out)
+        assert new.endswith('-empty.gz') and files(out) == {new, *kept}
+    assert max(kept) in zk.fetch(out, copy)
+
+
+# ---- failures
+
+def test_any_serving_member_is_enough_and_none_is_a_failure(build, ours, out):
+    ensemble = Ensemble([ours] * 3).start()
+    leader, (first, second) = ensemble.leader(), ensemble.followers()
+    zk = Commands(build, ','.join(member.address for member in (first, second, leader)))
+    Client(leader).create('/a')
+    first.kill()
+    kept = {zk.new(out), zk.new(out)}
+    second.kill()
+    leader.kill()
+    assert 'no connection' in zk.job('--keep', 1, out, code=1, before=['-timeout', 300])
+    assert files(out) == kept
+
+
+def test_protected_znodes_need_the_superuser_and_only_a_success_updates_the_metric(build, server, client, out):
+    def last_success():
+        return int(re.search(r'^paddock_backup_last_success_timestamp_seconds (\d+)$', metrics.read_text(), re.M)[1])
+
+    zk, old = Commands(build, server.address), plant(out, [named(1)])
+    auth, metrics = Path(cleanup.folder(), 'auth'), Path(cleanup.folder(), 'backup.prom')
+    words = '--keep', 1, '--metrics-file', metrics, out
+    client.authenticate(b'bob:secret').create('/secret', acl=w.CREATOR_ACL)
+    auth.write_text('super:wrong')
+    assert 'permission denied' in zk.job(*words, code=1, before=['--auth', auth])
+    assert (files(out), last_success()) == (old, 0)
+    auth.write_bytes(SUPER_AUTH)
+    began = int(time.time())
+    assert {zk.new(*words, before=['--auth', auth])} == files(out)
+    succeeded = last_success()
+    assert began <= succeeded <= time.time()
+    zk.job(*words, code=1)
+    assert last_success() == succeeded
+
+
+@pytest.mark.root
+def test_a_full_disk_deletes_nothing(zk):
+    disk = tmpfs('256k')
+    old = plant(disk, [named(1), partial(2)])
+    assert 'No space left' in zk.job('--keep', 1, disk, code=1)
+    assert files(disk) == old
+
+
+def test_a_kill_during_the_download_leaves_no_final_name(build, filled, out):
+    def kill_job(position, data):
+        if files(out) - old and position > 1000000:
+            job.kill()
+        return data
+
+    old = plant(out, [named(1)])
+    job = spawn(*Commands(build, Relay(filled.port, kill_job).address).words('backup-job', '--keep', 1, out))
+    assert job.wait() == -9
+    assert set(filter(NAME.fullmatch, files(out))) == old
+
+
+@pytest.mark.parametrize('words, why', [
+    (['--keep', '0', '.'], '--keep'), (['--keep', '', '.'], '--keep'), (['--keep-for', '30', '.'], 'needs a duration'),
+    (['--keep-for', '0d', '.'], 'needs a duration'), ([''], 'location is empty'), (['missing'], 'missing'),
+    ([':local,description=hunter2:x'], 'credentials'), (['store,pass=hunter2:x'], 'credentials'),
+    (['s3://me:hunter2@127.0.0.1/x'], 'credentials')])
+def test_invalid_arguments_store_nothing(zk, out, words, why):
+    said = run(*zk.words('backup-job', *words), code=1, cwd=out, env=zk.env, merged=True).stdout
+    assert why in said and 'hunter2' not in said
+    assert files(out) == set()
+
+
+def test_a_missing_rclone_is_reported(zk, out):
+    zk.env['PATH'] = str(out)
+    assert 'cannot run rclone' in zk.job(REMOTE, code=1)
+    assert files(zk.temporary) == set()
+
+
+def test_fetch_does_not_fall_back_from_a_damaged_backup(build, zk, out):
+    older, newest = zk.new(out), zk.new(out)
+    target = Path(cleanup.folder())
+    os.truncate(out / newest, 100000)
+    zk.address = '127.0.0.1:%d' % free_port()  # no server is needed
+    assert newest in zk.fetch(out, target / 'copy.gz', code=1)
+    assert 'cannot open' in zk.fetch(out / 'missing.gz', target / 'copy.gz', code=1)
+    assert files(target) == set()
+    zk.fetch(out / older, target / 'copy.gz')
+    assert '-o overwrites it' in zk.fetch(out / older, target / 'copy.gz', code=1)
+    assert (target / 'copy.gz').read_bytes() == (out / older).read_bytes()
+
+
+# ---- S3
+
+@pytest.fixture(params=['distribution', pytest.param('newest', marks=pytest.mark.long)])
+def s3(request, zk):
+    if request.param == 'newest':
+        zk.env['PATH'] = os.path.dirname(NEW_RCLONE)
+    return S3()
+
+
+def test_a_server_starts_from_the_newest_backup_in_s3(build, zk, filled, s3, out):
+    config = '--rclone-config', s3.config()
+    kept = plant(s3.bucket / 'zk', [named(1), *FOREIGN])
+    plant(s3.bucket / 'zk', [named(2), partial(2)])
+    plant(zk.temporary, [partial(2)])
+    running = plant(zk.temporary, [partial(0.5), named(3)])
+    new = zk.new('--keep', 2, *config, REMOTE)
+    assert (files(s3.bucket / 'zk'), files(zk.temporary)) == ({new, *kept}, running)
+    zk.fetch(*config, REMOTE + '/missing.gz', out / 'copy.gz', code=1)
+    assert files(out) == set()
+    assert new in zk.fetch(*config, REMOTE, out / 'copy.gz')
+    run(build.tool, 'recover', '--to', out / 'data', out / 'copy.gz')
+    assert Client(Server(build.server, {'dataDir': out / 'data'}).start()).get('/n7') == Client(filled).get('/n7')
+
+
+@pytest.mark.parametrize('fault', ['down', 'wrong secret'])
+def test_a_failing_store_deletes_nothing(zk, s3, fault):
+    old = plant(s3.bucket / 'zk', [named(1), partial(2)])
+    if fault == 'down':
+        kill(s3.process)
+    said = zk.job('--keep', 1, '--rclone-config', s3.config(SECRET if fault == 'down' else 'hunter2'), REMOTE, code=1)
+    assert 'cannot upload' in said and SECRET not in said and 'hunter2' not in said
+    assert (files(s3.bucket / 'zk'), files(zk.temporary)) == (old, set())
+
+
+@pytest.mark.parametrize('upload, why', [('head -c 9 "$from" >"$to"; kill -9 $$', 'signal 9'), ('exit 0', 'does not list')],
+                         ids=['killed', 'discarded'])
+def test_an_incomplete_upload_gets_no_final_name_and_deletes_nothing(zk, out, upload, why):
+    """A script stands in for rclone with a backend that writes in place."""
+    script = Path(cleanup.folder(), 'rclone')
+    script.write_text(f'#!/bin/sh\ncd {out}; from=$4 to=${{5#store:}}\n'
+                      f'case $1 in copyto) {upload} ;; lsf) ls ;; deletefile) rm "${{4#store:}}" ;; esac\n')
+    script.chmod(0o755)
+    zk.env['PATH'] = f'{script.parent}:{zk.env["PATH"]}'
+    old = plant(out, [named(1), named(2)])
+    assert why in zk.job('--keep', 1, 'store:', code=1)
+    assert set(filter(NAME.fullmatch, files(out))) == old
+
+
+def family_memory(pid):
+    """The sum of the peak resident bytes of a process and its children, or 0 if one of them has just exited."""
+    try:
+        pids = [pid, *Path(f'/proc/{pid}/task/{pid}/children').read_text().split()]
+        return sum(int(re.search(r'VmHWM:\s*(\d+)', Path(f'/proc/{one}/status').read_text())[1]) for one in pids) * 1024
+    except (OSError, TypeError):
+        return 0
+
+
+@pytest.mark.long
+def test_a_backup_of_1_gb_needs_at_most_100_mb(ours, zk, s3, out):
+    def peak(*words):
+        process, samples = spawn(*zk.words(*words), env=zk.env), []
+        wait_for(lambda: samples.append(family_memory(process.pid)) or process.poll() is not None, words[0], 900)
+        assert process.returncode == 0
+        print(words[0], 'needed', max(samples), 'bytes')
+        return max(samples)
+
+    need('/proc/thread-self/children')
+    zk.address = fill(Server(ours).start(), 10000, 100000).address
+    config = '--rclone-config', s3.config()
+    assert 0 < peak('backup-job', *config, REMOTE) <= 100e6
+    assert 0 < peak('fetch-backup', *config, REMOTE, out / 'copy.gz') <= 100e6
+    assert (out / 'copy.gz').stat().st_size > 1e9
+    shutil.rmtree(s3.bucket)
