@@ -11,6 +11,7 @@
 #include "wire/opcode.h"
 #include "zktool/archive_files.h"
 #include "zktool/at.h"
+#include "zktool/expire_sessions.h"
 #include "zktool/history_files.h"
 #include "zktool/new_epoch.h"
 #include "zktool/text.h"
@@ -246,6 +247,7 @@ apr_status_t zk_candidate_restore(const zk_candidate_t *candidate, zk_past_t *pa
     const zk_history_t *history = candidate->history;
     const char *source = history->snapshots_count > 0 ? history->snapshots[history->snapshots_count - 1].path : NULL;
     int64_t epoch = zk_new_dirs_choose_epoch(dirs, past->zxid >> 32 > known_epoch ? past->zxid >> 32 : known_epoch);
+    const char *expired = dirs->expires_sessions ? zk_expire_sessions_in_tree(past, dirs->tool->pool) : "";
     apr_status_t rv = dirs->dry_run ? APR_SUCCESS : zk_new_dirs_write(dirs, past, epoch, source, note);
 
     if (rv == APR_SUCCESS && !dirs->dry_run)
@@ -257,8 +259,9 @@ apr_status_t zk_candidate_restore(const zk_candidate_t *candidate, zk_past_t *pa
                 "restore: warning: the tree at zxid 0x%" PRIx64
                 " does not have the digest that the log says; compare it with a server's\n",
                 (uint64_t)past->zxid);
+    fputs(expired, dirs->tool->out);
     fprintf(dirs->tool->out, "%s %" PRId64 " znodes as of %s, as the beginning of epoch %" PRId64 "\n",
-            dirs->dry_run ? "would restore" : "restored", candidate->znodes,
+            dirs->dry_run ? "would restore" : "restored", zk_tree_count(past->tree) - 1,
             zk_dated_zxid_text(candidate->last, dirs->tool->pool), epoch);
     zk_new_dirs_print(dirs);
     return APR_SUCCESS;

@@ -65,7 +65,8 @@ void zk_candidate_print_restore(FILE *out, const zk_candidate_t *candidate);
 /* "zxid 0x5 (2026-12-24 03:29:50.679)" */
 const char *zk_dated_zxid_text(zk_dated_zxid_t position, apr_pool_t *pool);
 
-/* Write PAST, which CANDIDATE describes, to DIRS in an epoch above KNOWN_EPOCH, and print the result. */
+/* Write PAST, which CANDIDATE describes, to DIRS in an epoch above KNOWN_EPOCH, and print the result.
+ * PAST loses its sessions and ephemerals if DIRS says so. */
 apr_status_t zk_candidate_restore(const zk_candidate_t *candidate, zk_past_t *past, zk_new_dirs_t *dirs,
                                   int64_t known_epoch, zk_note_t *note);
 

@@ -16,6 +16,7 @@
     "The default is this installation's zoo.cfg.\n"
 #define IDS_OPTION {"--ids", "N,N...", "create DIR/N, with myid, for each of these members", ZK_OPTION_ONCE}
 #define ABOVE_OPTION {"--above", "ZXID", "make new zxids exceed this zxid or fencing token", ZK_OPTION_ONCE}
+#define KEEP_SESSIONS_OPTION {"--keep-sessions", NULL, "do not expire sessions; safe only if no write was lost", 0}
 
 typedef struct command {
     zk_syntax_t syntax;
@@ -100,7 +101,7 @@ static const command_t restore_backup = {
      .purpose = "create a data directory from a backup",
      .details = "Prefer 'zktool recover', which also creates the directories of a whole ensemble. FILE comes from "
                 "'zkcli backup' or 'zktool backup'. DATADIR must have no snapshots or logs.\n",
-     .options = {ZK_OPTIONS(ABOVE_OPTION), dry_run_option},
+     .options = {ZK_OPTIONS(ABOVE_OPTION, KEEP_SESSIONS_OPTION), dry_run_option},
      .examples = "zktool restore-backup monday.gz /var/lib/paddock/new\n"},
     .run = zk_tool_restore_backup};
 
@@ -111,7 +112,7 @@ static const command_t restore_at = {
      .details = "Nothing is overwritten. It fails if an archive ends before TIME, unless TIME is 'now'.\n"
                 SOURCES TIMES,
      .options = {ZK_OPTIONS({"--at", "TIME", "the time or zxid", ZK_OPTION_REQUIRED | ZK_OPTION_ONCE}),
-                 new_dirs_options, dry_run_option},
+                 new_dirs_options, ZK_OPTIONS(KEEP_SESSIONS_OPTION), dry_run_option},
      .examples = "zktool restore-at --at '2026-12-24 02:40' --to new conf/zoo.cfg\n"
                  "zktool restore-at --at -2h --to new --ids 1,2,3 /mnt/archive\n"},
     .run = zk_tool_restore_at};
@@ -162,7 +163,7 @@ static const command_t restore = {
      .options = {ZK_OPTIONS({"--at", "TIME", "the time or zxid", 0},
                             {"--to", "DIR", "output directory", 0},
                             {"--ids", "N,N...", "the members of the new ensemble", 0},
-                            ABOVE_OPTION,
+                            ABOVE_OPTION, KEEP_SESSIONS_OPTION,
                             {"--path", "PATH", "the root of the subtree", 0},
                             {"--into", "HOST:PORT", "servers of the running ensemble", 0},
                             {"--yes", NULL, "do not ask for confirmation", 0}),
@@ -183,7 +184,7 @@ static const command_t recover = {
                 "only reports what each source would lose.\n",
      .options = {ZK_OPTIONS({"--to", "DIR", "output directory; must be empty or absent", ZK_OPTION_ONCE}, IDS_OPTION,
                             {"--use", "SOURCE", "restore this source instead of the newest", ZK_OPTION_ONCE},
-                            ABOVE_OPTION)},
+                            ABOVE_OPTION, KEEP_SESSIONS_OPTION)},
      .examples = "zktool recover --to new monday.gz\n"
                  "zktool recover conf/zoo.cfg observer-data monday.gz\n"
                  "zktool recover --to new --ids 1,2,3 /mnt/archive monday.gz\n"},
@@ -311,9 +312,9 @@ static const command_t force_new_ensemble = {
      .purpose = "make the surviving member the only voter",
      .details = "Use it only if a majority of the voters is permanently lost: writes that this member lacks are lost "
                 "too. The server must be stopped, and no other member may be reachable. The command shows where the "
-                "data ends, and asks for confirmation. It keeps the logs, the snapshots and a copy of CONFIG.\n",
+                "data ends, and asks for confirmation. It expires all sessions, and keeps a copy of CONFIG.\n",
      .options = {ZK_OPTIONS({"--yes", NULL, "do not ask; required unless standard input is a terminal", 0},
-                            ABOVE_OPTION)},
+                            ABOVE_OPTION, KEEP_SESSIONS_OPTION)},
      .examples = "zktool force-new-ensemble conf/zoo.cfg\n"},
     .run = zk_tool_force_new_ensemble};
 

@@ -1,8 +1,10 @@
 /* force_new_ensemble.c -- zktool force-new-ensemble: makes a stopped member the only voter after a loss of the quorum.
  *
- * No log or snapshot changes.  Two things do, in this order, so that an interrupted run is harmless:
+ * Three things change, in this order, so that an interrupted run can be repeated, and no session survives it:
  *
  *   acceptedEpoch    rises as in a restore, because the lost members may have used epochs that this one has not seen.
+ *   the log          closes all sessions in that epoch.  This is undone if the server list cannot be changed, because
+ *                    the member would win an election with it, and replace later writes of the others.
  *   the server list  turns all other members into observers.
  *
  * The lost members stay in the list so that they are still watched: the health check queries them, and reports one that
@@ -25,6 +27,7 @@
 #include "membership/quorum.h"
 #include "store/logged.h"
 #include "store/recover.h"
+#include "zktool/expire_sessions.h"
 #include "zktool/new_epoch.h"
 
 enum { PROBE_MS = 5000 };
@@ -36,6 +39,7 @@ typedef struct last_member {
     int64_t known_epoch; /* the highest one that is known to have been used */
     int64_t last_zxid;
     int64_t last_ms; /* 0: no transaction follows the snapshot */
+    bool expires_sessions;
     apr_pool_t *pool;
 } last_member_t;
 
@@ -153,6 +157,8 @@ static void print_plan(const last_member_t *survivor)
     if (survivor->last_ms > 0)
         fprintf(out, "Its last transaction was at %s.\n", zk_cli_time(survivor->last_ms, ZK_TIME_SECONDS).text);
     fputs("Any later writes will be lost, even if they were acknowledged.\n", out);
+    fputs(survivor->expires_sessions ? "All sessions will expire, and their ephemeral znodes will be deleted.\n"
+                                     : "Sessions will be kept, so clients will not notice lost writes.\n", out);
     if (zk_config_text(config, "archive.dir") != NULL)
         fputs("The archive may have later writes: 'zktool recover' compares it with this data.\n", out);
     for (int32_t i = 0; i < config->servers->count; i++) {
@@ -209,17 +215,31 @@ static apr_status_t write_config(const last_member_t *survivor, const zk_server_
     return rv;
 }
 
+/* Unlike zk_epoch_save, this keeps the file's owner when root runs the command. */
+static apr_status_t write_epoch(const last_member_t *survivor, const char *name, int64_t epoch, zk_note_t *note)
+{
+    apr_pool_t *pool = survivor->pool;
+
+    return zk_file_write(apr_pstrcat(pool, zk_store_snapshot_dir(survivor->store), "/", name, NULL),
+                         zk_str(apr_psprintf(pool, "%" APR_INT64_T_FMT, (apr_int64_t)epoch)), 0, pool, note);
+}
+
 static apr_status_t apply(const last_member_t *survivor, zk_note_t *note)
 {
     apr_pool_t *pool = survivor->pool;
     int64_t epoch = zk_new_epoch_at(survivor->known_epoch + ZK_FORCED_EPOCH_STEP, plat_wall_ms());
     zk_server_list_t *list = make_list(survivor->config, (epoch << 32) + 1, pool);
-    /* Unlike zk_epoch_save, this keeps the file's owner when root runs the command. */
-    apr_status_t rv = zk_file_write(apr_pstrcat(pool, zk_store_snapshot_dir(survivor->store), "/acceptedEpoch", NULL),
-                                    zk_str(apr_psprintf(pool, "%" APR_INT64_T_FMT, (apr_int64_t)epoch)), 0, pool, note);
+    const char *log_path = NULL;
+    apr_status_t rv = write_epoch(survivor, "acceptedEpoch", epoch, note);
 
+    if (rv == APR_SUCCESS && survivor->expires_sessions)
+        rv = zk_expire_sessions_in_log(&log_path, survivor->store, epoch, pool, note);
     if (rv == APR_SUCCESS)
         rv = write_config(survivor, list, note);
+    if (rv != APR_SUCCESS)
+        zk_expire_sessions_undo(log_path, survivor->store, pool);
+    else if (log_path != NULL) /* only ZooKeeper needs this; a Paddock server raises it to the epoch of its data */
+        (void)write_epoch(survivor, "currentEpoch", epoch, NULL);
     zk_server_list_release(list);
     return rv;
 }
@@ -266,7 +286,7 @@ static void print_next_steps(const last_member_t *survivor)
 
 int zk_tool_force_new_ensemble(zk_tool_t *tool, const zk_arguments_t *arguments)
 {
-    last_member_t survivor = {.tool = tool};
+    last_member_t survivor = {.tool = tool, .expires_sessions = zk_expire_sessions_is_wanted(arguments)};
     zk_note_t note = {""};
     int code = zk_new_epoch_parse(&survivor.known_epoch, tool, arguments);
     apr_status_t rv;

@@ -61,6 +61,7 @@ apr_status_t zk_member_config_lock(zk_store_t **store, const zk_config_t *config
                                         .log_dir = config->data_log_dir,
                                         .record_bytes_max = INT64_C(1) << 30,
                                         .force_sync = true,
+                                        .fsync_warning_ms = INT64_MAX,
                                         .others_vote = config->servers->voters_count > 1,
                                         .is_only_voter = config->servers->voters_count == 1};
     const apr_array_header_t *created = missing_lock_files(&options, pool);

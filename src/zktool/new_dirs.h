@@ -16,6 +16,7 @@ typedef struct zk_new_dirs {
     int id_list[ZK_NEW_DIRS_MAX];
     int ids_count; /* 0: one server without an id */
     bool dry_run;  /* set by the caller: TO is only looked at */
+    bool expires_sessions; /* set by the caller, for zk_candidate_restore */
     bool made_dir; /* TO did not exist */
     bool is_blocked;
     int64_t epoch;        /* of --above, until the new one is chosen */

@@ -12,6 +12,7 @@
 #include "zktool/archive_files.h"
 #include "zktool/candidate.h"
 #include "zktool/configured.h"
+#include "zktool/expire_sessions.h"
 #include "zktool/history_files.h"
 #include "zktool/history_progress.h"
 #include "zktool/lineage.h"
@@ -324,6 +325,7 @@ int zk_tool_recover(zk_tool_t *tool, const zk_arguments_t *arguments)
 
     if (code != ZK_TOOL_OK)
         return code;
+    dirs.expires_sessions = zk_expire_sessions_is_wanted(arguments);
     for (int i = 0; i < arguments->count; i++) {
         const char *word = arguments->words[i];
 

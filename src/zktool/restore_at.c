@@ -3,9 +3,8 @@
  *
  * The restored state begins a new epoch, above all that the old servers have seen: no zxid is given
  * to two transactions, and clients that saw later ones may connect.  Counters of sequential names
- * are those of that moment.  Sessions are kept with their ephemerals, and expire if their clients do
- * not come back.  The list of servers in /zookeeper/config is not restored: a new ensemble has its
- * own. */
+ * are those of that moment.  Sessions expire (expire_sessions.h).  The list of servers in
+ * /zookeeper/config is not restored: a new ensemble has its own. */
 #include "zktool/tool.h"
 
 #include <string.h>
@@ -17,6 +16,7 @@
 #include "zktool/at.h"
 #include "zktool/candidate.h"
 #include "zktool/configured.h"
+#include "zktool/expire_sessions.h"
 #include "zktool/history_progress.h"
 #include "zktool/lineage.h"
 #include "zktool/text.h"
@@ -253,6 +253,7 @@ int zk_tool_restore_at(zk_tool_t *tool, const zk_arguments_t *arguments)
         return code;
     job.wants_newest = strcmp(job.at, "now") == 0;
     dirs.dry_run = zk_arguments_has(arguments, "--dry-run");
+    dirs.expires_sessions = zk_expire_sessions_is_wanted(arguments);
     rv = zk_tool_read_moment(&job.moment, "--at", job.at, &note);
     if (rv == APR_SUCCESS)
         rv = zk_tool_check_distinct_configs(arguments->words, arguments->count, tool->pool, &note);

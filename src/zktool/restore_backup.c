@@ -10,6 +10,7 @@
 #include "history/save.h"
 #include "store/datadir.h"
 #include "store/snapshot_read.h"
+#include "zktool/expire_sessions.h"
 #include "zktool/new_epoch.h"
 
 /* No snapshot and no log may be in DIR. */
@@ -57,9 +58,10 @@ apr_status_t zk_tool_verify_backup(int64_t *last, const char *file, apr_pool_t *
     return rv;
 }
 
-/* Write the data of FILE, which is of ZXID, into STORE as the beginning of EPOCH.  *PATH is the snapshot. */
+/* Write the data of FILE, which is of ZXID, into STORE as the beginning of EPOCH.  *PATH is the snapshot.
+ * Unless EXPIRED is NULL, the sessions expire, and *EXPIRED reports that. */
 static apr_status_t write_data(zk_store_t *store, const char *file, int64_t zxid, int64_t epoch,
-                               const char **path, apr_pool_t *pool, zk_note_t *note)
+                               const char **path, const char **expired, apr_pool_t *pool, zk_note_t *note)
 {
     const zk_history_file_t snapshot = {.path = file, .zxid = zxid};
     const zk_history_t none = {.pool = pool};
@@ -68,12 +70,15 @@ static apr_status_t write_data(zk_store_t *store, const char *file, int64_t zxid
 
     if (rv != APR_SUCCESS)
         return rv;
+    if (expired != NULL)
+        *expired = zk_expire_sessions_in_tree(past, pool);
     rv = zk_past_restore(past, store, epoch, path, pool, note);
     zk_past_close(past);
     return rv;
 }
 
-static int restore(zk_tool_t *tool, const char *file, const char *dir, int64_t known_epoch, bool dry_run)
+static int restore(zk_tool_t *tool, const char *file, const char *dir, int64_t known_epoch, bool expires_sessions,
+                   bool dry_run)
 {
     const zk_store_options_t options = {.data_dir = zk_tool_data_dir(dir, tool->pool),
                                         .record_bytes_max = INT32_MAX,
@@ -84,6 +89,7 @@ static int restore(zk_tool_t *tool, const char *file, const char *dir, int64_t k
     zk_store_t *store;
     const char *below;
     const char *path;
+    const char *expired = "";
     int64_t epoch;
     apr_status_t rv = zk_tool_verify_backup(&last, file, tool->pool, &note);
 
@@ -104,10 +110,11 @@ static int restore(zk_tool_t *tool, const char *file, const char *dir, int64_t k
     if (rv != APR_SUCCESS)
         zk_note(&note, rv, "cannot create folder '%s'", below);
     else
-        rv = write_data(store, file, last, epoch, &path, tool->pool, &note);
+        rv = write_data(store, file, last, epoch, &path, expires_sessions ? &expired : NULL, tool->pool, &note);
     if (rv != APR_SUCCESS)
         return zk_tool_report(tool, &note);
     zk_new_epoch_record(tool, options.data_dir, epoch);
+    fputs(expired, tool->out);
     fprintf(tool->out,
             "restored zxid 0x%" PRIx64 " to '%s', as the beginning of epoch %" PRId64 "\n",
             (uint64_t)last, path, epoch);
@@ -128,5 +135,6 @@ int zk_tool_restore_backup(zk_tool_t *tool, const zk_arguments_t *arguments)
         return zk_tool_refuse(tool, arguments, "'%s' is a file; the backup comes first", dir);
     if (zk_tool_is_dir(file, tool->pool))
         return zk_tool_refuse(tool, arguments, "'%s' is a directory; 'zktool recover' reads logs and snapshots", file);
-    return restore(tool, file, dir, known_epoch, zk_arguments_has(arguments, "--dry-run"));
+    return restore(tool, file, dir, known_epoch, zk_expire_sessions_is_wanted(arguments),
+                   zk_arguments_has(arguments, "--dry-run"));
 }

@@ -50,7 +50,8 @@ def test_the_survivor_continues_above_the_zxids_that_it_missed(build, reconfig):
     ensemble.kill_all()
     assert 'later writes will be lost' in force(build, one, '--yes')
     after = files_of(one)
-    assert {name for name in before if after[name] != before[name]} == {'zoo.cfg', 'acceptedEpoch'}
+    changed = {name for name in before if after[name].rstrip(b'\0') != before[name].rstrip(b'\0')}  # logs lose their padding
+    assert changed == {'zoo.cfg', 'acceptedEpoch', 'currentEpoch'}
     assert after['zoo.cfg.old-1'] == before['zoo.cfg']
     assert 'already the only voter' in force(build, one, '--yes', code=1)
     client = Client(one.start(keep_config=True))

@@ -143,12 +143,12 @@ def test_the_page_works_as_typed_under_load(debs):
     tls = ssl.create_default_context(cafile=trusted)
     tls.check_hostname = False
 
-    def check_data():
+    def check_data(sessions_kept=False):
         for name, address in ADDRESSES.items():
             room.run(name, 'zkserver status --wait 60')
-            load.check(read_tree(SimpleNamespace(host=address, port=2281), tls=tls), sessions_kept=True)
+            load.check(read_tree(SimpleNamespace(host=address, port=2281), tls=tls), sessions_kept)
 
-    check_data()
+    check_data(sessions_kept=True)
     for name, machine in room.machines.items():
         wait_for(lambda: list(machine.path('/mnt/paddock/archive').glob('*/log.*.gz')), 'an archived log of ' + name)
 

@@ -107,7 +107,7 @@ def test_an_archive_has_its_history_and_restores_a_moment(sample):
     sample.unpack()
     assert_lines(sample.tool('history', '--json', '/app', 'zoo.cfg'), sample.expected['history'])
     (sample.home / 'then').mkdir()
-    sample.tool('restore', '--at', sample.expected['at']['zxid'], '--to', 'then/data', 'zoo.cfg')
+    sample.tool('restore', '--at', sample.expected['at']['zxid'], '--to', 'then/data', '--keep-sessions', 'zoo.cfg')
     assert_nodes(sample.serve('then'), sample.expected['at']['nodes'], is_list_rewritten=True)
 
 
@@ -136,7 +136,7 @@ def test_a_server_goes_on_with_an_archive(sample, own_network):
 
 @each('backup')
 def test_a_backup_is_restored(sample):
-    sample.tool('restore', sample.files / sample.expected['file'], 'data')
+    sample.tool('restore', '--keep-sessions', sample.files / sample.expected['file'], 'data')
     assert_nodes(sample.serve(), sample.expected['nodes'])
 
 

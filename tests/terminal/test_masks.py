@@ -107,7 +107,7 @@ def test_zktool_masks_results_and_errors(build, filled, folder, term):
     filled.stop()
     data = '%s/%s' % (folder, TEXT)
     shutil.copytree(filled.data_dir, data)
-    run(build.tool, 'restore', '--at', 'now', '--to', folder + '/new', data)
+    run(build.tool, 'restore', '--keep-sessions', '--at', 'now', '--to', folder + '/new', data)
     log, first, last = logs(filled)[0], snapshots(filled)[0], next(Path(folder, 'new').glob('*/snapshot.*'))
     missing = data + '/missing'
     commands = [

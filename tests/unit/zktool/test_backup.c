@@ -42,7 +42,7 @@ static void check_round_trip(const char *name, const char *zxid)
     CU_ASSERT_FALSE(zk_test_exists(zk_test_path("backup.gz.tmp")));
     CU_ASSERT_EQUAL(run_tool("", "restore", backup, again, "--dry-run", NULL).code, ZK_TOOL_OK);
     CU_ASSERT_FALSE(zk_test_exists(again));
-    CU_ASSERT_EQUAL(run_tool("", "restore-backup", backup, again, NULL).code, ZK_TOOL_OK);
+    CU_ASSERT_EQUAL(run_tool("", "restore-backup", "--keep-sessions", backup, again, NULL).code, ZK_TOOL_OK);
     epoch = zk_test_read_text(join(again, "version-2/currentEpoch"));
     CU_ASSERT_STRING_EQUAL(zk_test_read_text(join(again, "version-2/acceptedEpoch")), epoch);
     CU_ASSERT_TRUE(strtoll(epoch, NULL, 10) > 0);

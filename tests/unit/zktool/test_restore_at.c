@@ -23,7 +23,7 @@ static void a_data_directory_is_made_that_begins_a_new_epoch(void)
     const char *from = data_dir();
     const char *to = zk_test_path("new");
     int64_t by_clock = zk_new_epoch_at(0, plat_wall_ms());
-    ran_t ran = run_tool("", "restore", "--at", "0x38", "--to", to, from, NULL);
+    ran_t ran = run_tool("", "restore", "--at", "0x38", "--to", to, "--keep-sessions", from, NULL);
     const char *epoch;
 
     CU_ASSERT_EQUAL(ran.code, ZK_TOOL_OK);
