@@ -25,13 +25,12 @@ from harness import cleanup, disk, network, options, releases, wire as w
 from harness.client import Client
 from harness.disruptions import Disruptable
 from harness.processes import run
-from harness.server import JAVA, Server
+from harness.server import CHEAP_JVM, JAVA, Server
 from harness.waiting import PATIENCE, let_pass, wait_for
 
 ATTEMPTS = 3
 STEP, WARM_UP, FIRST_FAULT, RECOVERY, RECOVERY_MAX = 0.02, 2, 0.5, 6, 60
 CLEANUP = 5  # seconds that --minutes reserves for stopping the servers
-CHEAP_JVM = ('-XX:+UnlockDiagnosticVMOptions', '-XX:-BytecodeVerificationRemote', '-XX:-UsePerfData')
 _both_ready = None  # a barrier of the two processes of a pair
 
 

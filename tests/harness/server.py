@@ -29,6 +29,7 @@ JARS = '/usr/share/java'
 JAVA_CLASSPATH = os.environ.get('ZK_JAVA_CLASSPATH') or ':'.join('%s/%s.jar' % (JARS, name) for name in (
     'zookeeper', 'slf4j-simple', 'netty-codec', 'netty-resolver'))
 JAVA_FOR_SHORT_RUNS = ('-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1')
+CHEAP_JVM = ('-XX:+UnlockDiagnosticVMOptions', '-XX:-BytecodeVerificationRemote', '-XX:-UsePerfData')
 SUPER_AUTH = b'super:secret'
 SUPER_DIGEST = 'super:' + base64.b64encode(hashlib.sha1(SUPER_AUTH).digest()).decode()
 LEADER, FOLLOWER, OBSERVER, STANDALONE = 'leader', 'follower', 'observer', 'standalone'

@@ -67,6 +67,16 @@ def examine(name, plan, arguments):
     return name, outcome, lines
 
 
+def in_parallel(function, pending, arguments):
+    """Yields FUNCTION(*each, ARGUMENTS) for each of PENDING, which is read only when a job is free."""
+    pending, running = iter(pending), set()
+    with ProcessPoolExecutor(arguments.jobs, initializer=network.isolate) as pool:
+        while running := running | {pool.submit(function, *each, arguments)
+                                    for each in itertools.islice(pending, arguments.jobs - len(running))}:
+            done, running = wait(running, return_when=FIRST_COMPLETED)
+            yield from (future.result() for future in done)
+
+
 def parse_arguments():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument('seeds', nargs='*', type=int, metavar='SEED')
@@ -96,14 +106,10 @@ def main():
     later = itertools.takewhile(lambda _: time.monotonic() < end, itertools.count(sum(arguments.seeds[-1:]) + 1))
     pending = itertools.chain(((f'plan{number}', plan) for number, plan in enumerate(arguments.plan, 1)),
                               ((seed, plans.draw(seed)) for seed in itertools.chain(arguments.seeds, later)))
-    outcomes, running = collections.Counter(), set()
-    with ProcessPoolExecutor(arguments.jobs, initializer=network.isolate) as pool:
-        while running := running | {pool.submit(examine, *each, arguments)
-                                    for each in itertools.islice(pending, arguments.jobs - len(running))}:
-            done, running = wait(running, return_when=FIRST_COMPLETED)
-            for name, outcome, lines in (future.result() for future in done):
-                outcomes[outcome] += 1
-                print(f'{name}: {outcome}', *lines, sep='\n    ', flush=True)
+    outcomes = collections.Counter()
+    for name, outcome, lines in in_parallel(examine, pending, arguments):
+        outcomes[outcome] += 1
+        print(f'{name}: {outcome}', *lines, sep='\n    ', flush=True)
     print(', '.join(f'{count} {outcome}' for outcome, count in outcomes.items()) + f'; files are in {arguments.logs}')
     return int('FAILED' in outcomes)
 

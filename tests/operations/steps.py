@@ -44,10 +44,10 @@ class Operator:
     def __init__(self, plan, build, is_java=False, timeout=PATIENCE):
         layout, *self.steps = [step.split() for step in plan.split(';')]
         self.build, self.is_java, self.timeout = build, is_java, timeout
-        ensemble = Machines([JAVA if is_java else build.server] * (3 if 'ensemble' in layout else 1), cfg={
+        self.machines = self.create_machines(layout, JAVA if is_java else build.server, {
             'tickTime': '500' if is_java else '200', 'autopurge.purgeInterval': '0',
             **dict(word.split('=') for word in layout if '=' in word)})
-        self.home, self.machines = Path(ensemble.home), list(ensemble)
+        self.home = Path(self.machines[0].ensemble.home)
         self.env = mounts.smb() if 'smb' in layout else {}
         for machine in self.machines:
             machine.env.update(self.env)
@@ -56,6 +56,9 @@ class Operator:
         self.times, self.rounds = [], []
         self.read_up_to = {}
         self.tier = 2  # has all checks, and allows the operator to help
+
+    def create_machines(self, layout, kind, cfg):
+        return list(Machines([kind] * (3 if 'ensemble' in layout else 1), cfg=cfg))
 
     def play(self):
         for words in self.steps:
@@ -186,9 +189,12 @@ class Operator:
         """A request can wait forever if servers of GROUP have lost their logs. A write that must succeed is repeated."""
         return 2 if self.tier == 3 or any(machine.may_stop() for machine in group) else PATIENCE
 
+    def client_options(self, group):
+        return {'seconds': self.request_seconds(group)}
+
     def observe(self, group):
         """Returns the writes that all servers of GROUP serve. Raises OSError if they are not steadily in service."""
-        first, *others = [trees.read_tree(machine, seconds=self.request_seconds(group)) for machine in group]
+        first, *others = [trees.read_tree(machine, **self.client_options(group)) for machine in group]
         for machine, tree in zip(group[1:], others):
             if tree != first:
                 if trees.read_tree(group[0]) != first:
