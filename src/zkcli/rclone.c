@@ -10,12 +10,14 @@ enum { READ_BYTES = 64 * 1024, WORDS_MAX = 10, EXEC_FAILED = 255 /* the exit cod
 
 #define NOT_STARTED "cannot run rclone, which must be in PATH"
 
-/* With rclone's defaults, the buffers for a large file take more than 100 MB.  The user's variables take precedence. */
-static void limit_memory(apr_pool_t *pool)
+/* With rclone's own defaults, a large file takes more than 100 MB of memory, and a store that is down is retried for
+ * many minutes.  The user's variables take precedence. */
+static void set_defaults(apr_pool_t *pool)
 {
     static const char *const defaults[][2] = {{"RCLONE_BUFFER_SIZE", "0"},
                                               {"RCLONE_MULTI_THREAD_STREAMS", "0"},
                                               {"RCLONE_S3_UPLOAD_CONCURRENCY", "1"},
+                                              {"RCLONE_LOW_LEVEL_RETRIES", "5"},
                                               {"GOGC", "20"}};
     char *value;
 
@@ -40,7 +42,7 @@ static apr_status_t start(apr_proc_t *process, const zk_rclone_call_t *call, apr
     words[count++] = "--";
     words[count++] = call->paths[0];
     words[count] = call->paths[1];
-    limit_memory(pool);
+    set_defaults(pool);
     if (rv == APR_SUCCESS)
         rv = apr_procattr_io_set(attributes, APR_NO_PIPE, APR_FULL_BLOCK, APR_NO_PIPE);
     if (rv == APR_SUCCESS)
