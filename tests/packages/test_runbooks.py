@@ -147,7 +147,7 @@ def lost_disks(room):
 
 
 def lost_quorum(room):
-    """zk2 is replaced, and zk3 comes back. Then it happens again, after a write that only the archive has."""
+    """zk2 is replaced, and zk3 comes back. Then it happens again, after an archived write and one that is lost."""
     one, _, three = room.machines.values()
     three.run('systemctl stop paddock')
     room.boot('zk2')
@@ -174,6 +174,12 @@ def lost_quorum(room):
         for name in 'zk2', 'zk3':
             room.run(name, 'systemctl stop paddock')
         shutil.copytree(three.path('/mnt/paddock/archive'), one.path('/mnt/paddock/archive'), dirs_exist_ok=True)
+        for command in 'systemctl start paddock', 'zkserver status --wait 60':
+            for name in 'zk2', 'zk3':
+                room.run(name, command)
+        cli(room, 'create /lost', 'zk3')
+        for name in 'zk2', 'zk3':
+            room.run(name, 'systemctl stop paddock')
         assert 'Using /mnt/paddock/archive' in room.type([stop, compare])
         room.type(restore + force)
         set_aside = section('If an old machine comes back')
