@@ -138,10 +138,6 @@ static bool is_welcome(zk_zab_t *zab, const zk_peer_t *peer, int64_t config_vers
     else if (peer->accepted_epoch < 0 || peer->accepted_epoch >= EPOCH_MAX)
         zk_log_limited(&zab->log_limits.rejected, zab->now_ms, ZK_LOG_WARN,
                        "learner sid %" PRId64 " names an epoch that cannot be", peer->sid);
-    else if (zab->options.strict_members &&
-             zk_server_list_find(zab->voters.servers, peer->sid) == NULL)
-        zk_log_limited(&zab->log_limits.rejected, zab->now_ms, ZK_LOG_WARN,
-                       "learner sid %" PRId64 " is in no server's list and strict membership is on", peer->sid);
     else if (!zab->options.reconfig_enabled && !peer->is_observer && zk_election_could_secede(zab->election, peer->sid))
         zk_log_limited(&zab->log_limits.rejected, zab->now_ms, ZK_LOG_ERROR,
                        "Server %" PRId64 " is not served: under its server list, a second leader could be elected "

@@ -250,22 +250,6 @@ static void a_server_that_is_not_in_the_list_is_served_but_its_acks_do_not_count
     CU_ASSERT_FALSE(cluster_has(REAL, 7));
 }
 
-static void with_strict_membership_a_server_that_is_not_in_the_list_is_refused(void)
-{
-    uint64_t link;
-
-    cluster_add(REAL, 3)->strict_members = true;
-    cluster_servers[REAL].options.servers =
-        zk_test_servers("server.1=h:1:2\nserver.2=h:1:2\nserver.3=h:1:2\n"
-                        "server.6=h:1:2:observer\nversion=0");
-    cluster_servers[6].is_simulated = cluster_servers[7].is_simulated = true;
-    elect();
-    link = send_followerinfo(7, 0);
-    CU_ASSERT_FALSE(is_open(7, link));
-    link = send_followerinfo(6, 0);
-    CU_ASSERT_TRUE(is_open(6, link));
-}
-
 static void a_voter_of_a_higher_epoch_makes_the_leader_step_down_once(void)
 {
     elect();
@@ -585,8 +569,6 @@ static const zk_test_t tests[] = {
     {"an ACK of an unknown proposal ends the link", an_ack_of_an_unknown_proposal_ends_the_link},
     {"a server that is not in the list is served but its ACKs do not count",
      a_server_that_is_not_in_the_list_is_served_but_its_acks_do_not_count},
-    {"with strict membership a server that is not in the list is refused",
-     with_strict_membership_a_server_that_is_not_in_the_list_is_refused},
     {"a voter of a higher epoch makes the leader step down once",
      a_voter_of_a_higher_epoch_makes_the_leader_step_down_once},
     {"a voter with data of a higher epoch is refused",
