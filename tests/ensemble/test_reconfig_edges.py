@@ -134,6 +134,29 @@ def test_copied_data_does_not_change_the_server_list(ours):
     target.change(leaving=[1])
 
 
+def test_servers_that_cannot_save_a_list_find_it_in_their_data(ours):
+    """Servers 2 and 3 are a majority of the list in their files, but lack a write."""
+    ensemble = Reconfigurable([ours] * 3, cfg={'standaloneEnabled': 'false'})
+    ensemble.start(leader=3).wait_for_list()
+    for member in ensemble:
+        wait_until_saved(member)
+    ensemble.kill_all()
+    for member in ensemble:
+        for name in 'tmp', 'next':  # unlike a mode, a directory also stops root
+            Path(f'{member.config_path}.dynamic.{name}', 'obstacle').mkdir(parents=True)
+    ensemble.start()
+    for sid in 3, 2:
+        ensemble.change(leaving=[sid])
+        ensemble[sid].stop()
+    steps.create(ensemble.settle()[1], '/after')
+    ensemble[1].stop()
+    offset = ensemble[2].log_size()
+    steps.launch(ensemble, 2, 3)
+    wait_for(lambda: ensemble[2].role() or 'Notification time out: 1600' in ensemble[2].log_since(offset), 'the election')
+    assert (ensemble[2].role(), ensemble[3].role()) == (None, None)
+    assert 'a new server list cannot be saved' in ensemble[2].log_since(offset)
+
+
 def test_a_wildcard_address_in_a_new_list_does_not_replace_the_host_in_the_files(without_3):
     leader, line = without_3.leader(), without_3.line(3)
     assert reconfigure(leader, w.reconfig(line.replace('127.0.0.1', '0.0.0.0', 1))) == w.OK
