@@ -31,12 +31,13 @@ typedef struct zk_health_sources {
     zk_certificates_t *certificates; /* may be NULL */
     const zk_health_trends_t *trends;
     bool is_volume_hung; /* that of the snapshots and epochs */
+    bool has_unmerged;   /* a leader has replaced standalone data, whose files are still there */
 } zk_health_sources_t;
 
 /* The measurements from which this server's problems follow; -1: unknown, or not applicable. */
 typedef struct zk_health_readings {
     bool is_disk_hung, lacks_files, is_detached, is_log_lost, has_saved_again;
-    bool has_failed_reload, has_public_client_port;
+    bool has_failed_reload, has_public_client_port, has_unmerged;
     const char *unusable_file;    /* what is wrong with a certificate or JAAS file; NULL: nothing */
     zk_space_level_t disk_space_level;
     int64_t disk_free_bytes, disk_full_in_ms, fsync_ms;

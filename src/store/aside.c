@@ -1,7 +1,8 @@
 /* aside.c -- renames data files that must not be loaded again, instead of deleting them at once.
  *
  * There are three reasons.  A leader has replaced or truncated our data, which may have been another
- * history (ZOOKEEPER-2846): `superseded`, kept for a while (purge.c).  Or the data does not load:
+ * history (ZOOKEEPER-2846): `superseded`, kept for a while (purge.c), or `unmerged` if no ensemble
+ * has ever stored it, kept until an operator deletes it.  Or the data does not load:
  * `damaged`, kept for an operator to examine, and for restore.c.  Or damaged files were restored in
  * place of these: `replaced`.  Upstream and we read every name that begins with `log.` or
  * `snapshot.`, whatever follows, so the first dot is replaced too: log.5 becomes log-5.superseded.
@@ -167,11 +168,24 @@ static apr_status_t rename_durably(const zk_store_t *store, const char *from, co
     return APR_SUCCESS;
 }
 
+/* Is the data that of a standalone server, which joins an ensemble for the first time?  The newest files are renamed
+ * last, so the result is the same after a crash. */
+static bool is_standalone_data(const zk_store_t *store, apr_pool_t *scratch)
+{
+    int64_t epoch, zxid = zk_data_files_newest(store->log_dir, "log", scratch);
+
+    if (zxid < 0)
+        zxid = zk_data_files_newest(store->snapshot_dir, "snapshot", scratch);
+    (void)zk_epoch_read(&epoch, store, "currentEpoch", scratch, NULL);
+    return store->options.others_vote && epoch == 0 && zxid > 0 && zxid >> 32 == 0;
+}
+
 apr_status_t zk_store_finish_install(zk_store_t *store, apr_pool_t *scratch, zk_note_t *note)
 {
     zk_data_file_t file;
     const char *name;
     int32_t count = 0;
+    bool is_kept;
     apr_status_t rv = zk_store_install_under_way(store, &file, scratch, note);
 
     if (rv != APR_SUCCESS || file.path == NULL)
@@ -182,7 +196,10 @@ apr_status_t zk_store_finish_install(zk_store_t *store, apr_pool_t *scratch, zk_
         return zk_note(note, rv, "cannot sync directory '%s'", store->snapshot_dir);
     name = file.name + strlen(ZK_STORE_INSTALL_PREFIX);
     zk_needed_forget(store);
-    rv = zk_store_put_aside(store, INT64_MAX, ZK_STORE_SUPERSEDED, &count, scratch, note);
+    is_kept = file.zxid > 0 && is_standalone_data(store, scratch);
+    rv = zk_store_put_aside(store, INT64_MAX, is_kept ? ZK_STORE_UNMERGED : ZK_STORE_SUPERSEDED, &count, scratch, note);
+    if (is_kept)
+        atomic_store(&store->has_unmerged, true);
     if (rv == APR_SUCCESS)
         rv = rename_durably(store, file.path, name, scratch, note);
     if (rv == APR_SUCCESS)

@@ -24,6 +24,7 @@
 #define ZK_STORE_RECEIVED_PREFIX "tmp-snapshot.received-" /* from a leader, complete or not */
 #define ZK_STORE_INSTALL_PREFIX "install-" /* before snapshot.<zxid>: the only state */
 #define ZK_STORE_SUPERSEDED ".superseded"  /* put aside: a leader's history is in its place */
+#define ZK_STORE_UNMERGED ".unmerged"      /* put aside: the same for the data of a standalone server */
 #define ZK_STORE_DAMAGED ".damaged"        /* put aside: did not load */
 #define ZK_STORE_REPLACED ".replaced"      /* put aside: replaced by zktool restore */
 
@@ -71,6 +72,7 @@ struct zk_store {
     int64_t standalone_zxid;   /* at which that run began */
     bool lacks_logs;           /* this start does without logs that the last server wrote */
     atomic_bool is_damaged;    /* see zk_store_ignore_data */
+    atomic_bool has_unmerged;  /* there are files with ZK_STORE_UNMERGED; see zk_store_measure */
     const char *aside;         /* NULL, or the suffix of the files put aside that are read
                                 * instead */
     zk_disk_faults_t *faults;  /* NULL except in tests */
@@ -119,6 +121,9 @@ apr_status_t zk_store_files_list(const zk_store_t *store, const zk_data_file_t *
                                  size_t *count, const char *kind, apr_pool_t *pool,
                                  zk_note_t *note);
 
+/* The zxid in the name of the newest file of KIND in DIR; -1 if there is none. */
+int64_t zk_data_files_newest(const char *dir, const char *kind, apr_pool_t *scratch);
+
 /* STORE as it would look with the files that were put aside as damaged in their old places: for
  * zk_store_files_list and zk_store_rehearse. */
 zk_store_t zk_store_view_damaged(const zk_store_t *store);
@@ -165,7 +170,7 @@ apr_status_t zk_store_settle_tail(const zk_store_t *store, const char *path, int
 void zk_store_hold_files(zk_store_t *store);
 void zk_store_let_files_go(zk_store_t *store);
 
-/* Measure a separate snapshot directory for zk_store_sizes, whose callers must not wait for its volume. */
+/* Measure a separate snapshot directory, and update has_unmerged, for callers that must not wait for a volume. */
 void zk_store_measure(zk_store_t *store, apr_pool_t *scratch);
 
 /* The zxid up to which another server's files are kept at wall-clock NOW_MS; -1: there are none. */

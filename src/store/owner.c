@@ -70,21 +70,11 @@ static history_t read_history(const char *dir, apr_pool_t *scratch)
     return *end == ' ' ? history : (history_t){0};
 }
 
-/* The zxid in the name of the newest file of KIND in DIR; -1 if there is none. */
-static int64_t newest_zxid(const char *dir, const char *kind, apr_pool_t *scratch)
-{
-    const zk_data_file_t *files;
-    size_t count;
-
-    (void)zk_data_files_list(&files, &count, dir, kind, scratch, NULL);
-    return count > 0 ? files[count - 1].zxid : -1;
-}
-
 void zk_owner_choose_history(zk_store_t *store, apr_pool_t *scratch)
 {
     const history_t before = read_history(store->log_dir, scratch);
-    const bool has_logs = newest_zxid(store->log_dir, "log", scratch) >= 0;
-    const int64_t snapshot_zxid = newest_zxid(store->snapshot_dir, "snapshot", scratch);
+    const bool has_logs = zk_data_files_newest(store->log_dir, "log", scratch) >= 0;
+    const int64_t snapshot_zxid = zk_data_files_newest(store->snapshot_dir, "snapshot", scratch);
 
     /* The log directory's ID comes first, because its owner file is written last. */
     store->history_id = has_logs ? before.id : 0;

@@ -91,3 +91,13 @@ def test_earlier_copies_follow_the_original_that_has_purged_its_logs(ours, copie
     for sid in order:
         ensemble[sid].launch().wait_for_log('LOOKING')
     assert '/app/new' in same_tree(ensemble.settle())
+
+    def is_reported():
+        return '*.unmerged' in run(ours, 'health', ensemble[2].config_path, code=None).stdout
+
+    kept = list(files_of(ensemble[2]).glob('*.unmerged'))
+    assert any(b'/app' in file.read_bytes() for file in kept)
+    wait_for(is_reported, 'the note')
+    for file in kept + list(files_of(ensemble[3]).glob('*.unmerged')):
+        file.unlink()
+    wait_for(lambda: not is_reported(), 'the end of the note')
