@@ -317,8 +317,8 @@ static void count_acked(zk_zab_t *zab, int64_t sid, zk_zab_outputs_t *outputs)
 }
 
 /* Find what PEER, which sent CURRENT_EPOCH, reported about a state that it lost.  An upstream
- * server with an empty disk is recognised by its zeros; if no server has data it counts like the
- * others. */
+ * server with an empty disk is recognised by its zeros; if this leader has never been in an
+ * ensemble, it counts like the others. */
 static zk_lacking_t find_lacking(const zk_zab_t *zab, const zk_peer_t *peer, int64_t current_epoch,
                                  zk_reader_t *reader)
 {
@@ -329,8 +329,7 @@ static zk_lacking_t find_lacking(const zk_zab_t *zab, const zk_peer_t *peer, int
         lacking.peer_epoch = zk_read_long(reader);
         lacking.held_zxid = zk_read_long(reader);
     } else if (peer->last_zxid == 0 && current_epoch == 0 && peer->accepted_epoch == 0 &&
-               (lead->summary_epoch > 0 || lead->summary_zxid > 0) &&
-               !ZK_MUTATION(empty_member_votes)) {
+               (lead->summary_epoch > 0 || zk_zxid_epoch(lead->summary_zxid) > 0) && !ZK_MUTATION(empty_member_votes)) {
         lacking = (zk_lacking_t){true, 0, 0};
     }
     return lacking;

@@ -76,7 +76,7 @@ def test_a_late_member_with_the_same_initial_snapshot_joins(ours, restarts):
     assert '/app' in same_tree(launch(ensemble, 3).settle())
 
 
-@pytest.mark.parametrize('copies, order', [((2, 3), (1, 2, 3)), ((2,), (2, 3, 1))], ids=['two copies', 'one is empty'])
+@pytest.mark.parametrize('copies, order', [((2, 3), (1, 2, 3)), ((2,), (2, 1, 3))], ids=['two copies', 'one is empty'])
 def test_earlier_copies_follow_the_original_that_has_purged_its_logs(ours, copies, order):
     ensemble = steps.patient([ours] * 3)
     run_alone(ensemble[1], lambda client: [client.create('/app'), client.set('/app', b'old')])
@@ -101,3 +101,11 @@ def test_earlier_copies_follow_the_original_that_has_purged_its_logs(ours, copie
     for file in kept + list(files_of(ensemble[3]).glob('*.unmerged')):
         file.unlink()
     wait_for(lambda: not is_reported(), 'the end of the note')
+
+
+@steps.with_java_if_long
+def test_a_standalone_server_and_an_empty_one_serve_without_the_third(ours, kind):
+    ensemble = steps.patient([kind, ours, ours])
+    run_alone(ensemble[1], lambda client: client.create('/app'))
+    create(launch(ensemble, 2, 1).settle()[2], '/app/new')
+    assert '/app/new' in same_tree(launch(ensemble, 3).settle())
