@@ -41,6 +41,7 @@ struct zk_election {
     bool is_new;            /* never had a state */
     int64_t refused_epoch;  /* see zk_election_set_refused; 0: it was not */
     int64_t held_zxid;      /* while this server may not vote */
+    int64_t own_list_epoch; /* the last one in which this server served, if its leader had our static list; else 0 */
     bool has_served;        /* there was a decision before, so all voters have had time to start */
     int64_t settle_mono_ms; /* when the quorum's vote becomes final; 0: no quorum */
     int64_t resend_mono_ms;

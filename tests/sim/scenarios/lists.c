@@ -25,6 +25,12 @@ static void edited(sim_config_t *config)
     config->joiners = 1;
 }
 
+static void growing(sim_config_t *config)
+{
+    with_defaults(config);
+    config->joiners = 2;
+}
+
 static void edited_five(sim_config_t *config)
 {
     with_defaults(config);
@@ -300,6 +306,25 @@ static void old_list_is_ahead(sim_t *sim, int variant)
     finish(sim, "124", "3");
 }
 
+/* Servers 4 and 5 have the list of five, and log proposals of server 2 that do not reach 1 and 3.  Then 2 crashes. */
+static void new_servers_are_ahead(sim_t *sim, int variant)
+{
+    switch_off(sim, "345");
+    edit(sim, "45", "12345", "");
+    expect_service(sim, "12");
+    switch_on(sim, "345");
+    expect_service(sim, "12345");
+    story_commits(sim, variant);
+    sim_block(sim, 1, 0, true);
+    sim_block(sim, 1, 2, true);
+    story_pass(sim, 100);
+    stop(sim, '2');
+    sim_block(sim, 1, 0, false);
+    sim_block(sim, 1, 2, false);
+    expect_service(sim, "13");
+    finish(sim, "123", "45");
+}
+
 /* All servers stop with equal data, and those of AWAKE begin an epoch with the list VOTERS. */
 static void shrink(sim_t *sim, const char *voters, const char *awake, int variant)
 {
@@ -360,6 +385,8 @@ const story_t sim_stories_lists[] = {
      "other_list_never_ahead", edited, old_list_is_ahead, 4},
     {"held back", "a voter that is held back does not complete the quorum of one that is not",
      "joins_although_held_back", edited, old_list_is_ahead, 4},
+    {"new servers", "servers that have counted in no quorum hold no election back",
+     "new_servers_hold_back", growing, new_servers_are_ahead, 4},
     {"old epoch", "an edited list of a member that has missed an election holds none back",
      "old_epoch_holds_back", edited_five, forgotten_member_returns, 4},
     {"own history", "a removed server shows its own history, not that of a vote it has heard",
