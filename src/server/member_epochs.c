@@ -24,7 +24,7 @@ static int64_t find_held(zk_server_t *server, int64_t last_zxid)
     apr_pool_destroy(scratch);
     if (rv == APR_SUCCESS)
         return held > last_zxid ? held : last_zxid;
-    zk_warn("How much the damaged files hold is not known: %s", note.text);
+    zk_warn("How much data this server had is not known: %s", note.text);
     return ZK_HELD_UNKNOWN;
 }
 
@@ -50,8 +50,8 @@ apr_status_t zk_server_load_epochs(zk_server_t *server, int64_t last_zxid, zk_st
         rv = zk_store_has_state(server->store, scratch, note);
     if (rv == APR_SUCCESS)
         rv = zk_store_may_vote(server->store, &stored->may_vote, scratch, note);
-    /* Data that does not load keeps its record, because it may be repaired. */
-    if (rv == APR_SUCCESS && (stored->may_vote || last_zxid > 0) &&
+    /* Data that does not load or lacks its logs keeps its record, because it may be repaired. */
+    if (rv == APR_SUCCESS && (stored->may_vote || last_zxid > 0) && !atomic_load(&server->store->awaits_logs) &&
         zk_standalone_run_has_writes(server->store, last_zxid, scratch)) {
         zk_warn("This member has acknowledged writes as a standalone server: it follows only a leader that has them");
         stored->has_standalone_writes = true;

@@ -34,6 +34,7 @@
 #include "store/log_copy.h"
 #include "store/logged.h"
 #include "store/needed.h"
+#include "store/owner.h"
 
 /* If a file was put aside under this name earlier, rename that one with a number. */
 static apr_status_t keep_older(const zk_store_t *store, const char *path, apr_pool_t *scratch)
@@ -236,6 +237,8 @@ apr_status_t zk_store_install(zk_store_t *store, int64_t zxid, apr_pool_t *scrat
 
     zk_store_hold_files(store);
     rv = zk_store_finish_install(store, scratch, note); /* finish an earlier install first */
+    if (rv == APR_SUCCESS && atomic_load(&store->awaits_logs))
+        rv = zk_owner_adopt_log_dir(store, scratch, note);
     if (rv == APR_SUCCESS && atomic_exchange(&store->is_damaged, false))
         rv = zk_store_set_aside(store, &count, scratch, note);
     if (rv == APR_SUCCESS)
@@ -266,7 +269,7 @@ apr_status_t zk_store_may_vote(zk_store_t *store, bool *may_vote, apr_pool_t *sc
     bool found = true;
     apr_status_t rv = zk_store_marker_find(store, ZK_STORE_NO_VOTE, &found, scratch, note);
 
-    *may_vote = !found && !atomic_load(&store->is_damaged);
+    *may_vote = !found && !atomic_load(&store->is_damaged) && !atomic_load(&store->awaits_logs);
     return rv;
 }
 

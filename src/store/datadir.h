@@ -59,18 +59,25 @@ typedef struct zk_verified {
 
 enum { ZK_STORE_VERIFIED_MAX = 16 };
 
+/* What the owner file of a directory says about its history; see owner.c. */
+typedef struct zk_history_ids {
+    int64_t id;        /* the time at which it was chosen; 0: unknown */
+    int64_t member_id; /* 0: a standalone server or a tool */
+    int64_t used_id;   /* logs: the last ID with which a start found data; snapshots: the replaced ID; 0: none */
+} zk_history_ids_t;
+
 struct zk_store {
     zk_store_options_t options; /* strings copied into pool */
     const char *log_parent;     /* parent of the logs' version-2 */
     const char *snapshot_dir;
     const char *log_dir;
     bool separate;             /* the two are different directories */
-    int64_t history_id;        /* of separate directories (owner.c) */
-    int64_t used_history_id;   /* the last one with which a start found data */
+    zk_history_ids_t snapshots_history, logs_history; /* of separate directories */
     bool is_standalone_run;    /* on a member's data (standalone_run.c) */
     bool has_standalone_past;  /* a member has started with the writes of such a run */
     int64_t standalone_zxid;   /* at which that run began */
     bool lacks_logs;           /* this start does without logs that the last server wrote */
+    atomic_bool awaits_logs;   /* a member lacks them, but they may return: no vote, and its files stay as they are */
     atomic_bool is_damaged;    /* see zk_store_ignore_data */
     atomic_bool has_unmerged;  /* there are files with ZK_STORE_UNMERGED; see zk_store_measure */
     const char *aside;         /* NULL, or the suffix of the files put aside that are read

@@ -144,6 +144,8 @@ apr_status_t zk_store_held_zxid(const zk_store_t *store, int64_t *zxid, apr_pool
     int64_t in_place = recorded_zxid(store, scratch);
     apr_status_t rv = find_highest(&view, zxid, scratch, note);
 
+    if (atomic_load(&store->awaits_logs))
+        return zk_note(note, ZK_E_CORRUPT, "the transaction logs are missing");
     if (rv == APR_SUCCESS && atomic_load(&store->is_damaged))
         rv = find_highest(store, &in_place, scratch, note);
     if (in_place > *zxid)

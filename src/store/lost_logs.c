@@ -1,4 +1,4 @@
-/* lost_logs.c -- refuses to start if dataDir or dataLogDir lacks the files that belong to the other one.
+/* lost_logs.c -- decides about a start if dataDir or dataLogDir lacks the files that belong to the other one.
  *
  * A dataLogDir that is mounted late is an empty directory, or missing.  Snapshots alone load
  * without an error, and the server would serve a state without the transactions of the logs.
@@ -12,7 +12,8 @@
  * snapshot without logs is normal there.  An administrator who knows that the logs are gone creates
  * the file `initialize`, which already means that missing data is expected.  A member of an ensemble
  * then has no vote until a leader has sent it the state: it could help to elect a leader that lacks
- * what its lost logs had acknowledged.
+ * what its lost logs had acknowledged.  Such a member also starts without that file, if dataLogDir is unchanged.  Its
+ * logs may then still return (owner.c).
  *
  * A log directory is also empty after the first start with restored data (restored.c).  The old dataDir then needs
  * the logs that were moved away.
@@ -185,6 +186,21 @@ static bool were_renamed_by_other(const zk_store_t *store, int64_t newest, apr_p
     return held > newest && held >> 32 == epoch;
 }
 
+/* Let STORE start without its logs, if it has been a member.  The history ID tells later starts about it. */
+static bool await_logs(zk_store_t *store, apr_pool_t *scratch)
+{
+    int64_t epoch;
+
+    (void)zk_epoch_read(&epoch, store, "currentEpoch", scratch, NULL);
+    if (!store->options.others_vote || epoch <= 0 || !zk_owner_has_history(store->snapshot_dir, scratch))
+        return false;
+    zk_warn("The latest transaction logs are missing from '%s', so this server has no vote until a leader has sent it "
+            "the data. If that volume is not mounted, stop the server, mount it, and start again. If most members "
+            "have lost their logs, see \"Missing logs\" in the manual", store->log_dir);
+    atomic_store(&store->awaits_logs, true);
+    return true;
+}
+
 apr_status_t zk_store_find_lost_logs(zk_store_t *store, apr_pool_t *scratch, zk_note_t *note)
 {
     const zk_data_file_t *files;
@@ -201,6 +217,8 @@ apr_status_t zk_store_find_lost_logs(zk_store_t *store, apr_pool_t *scratch, zk_
         return refuse_empty_data_dir(store, logs[0].zxid, scratch, note);
     if (rv != APR_SUCCESS || snapshots == 0)
         return rv;
+    if (logs_count > 0 && store->separate && zk_owner_has_replaced_logs(store, scratch) && await_logs(store, scratch))
+        return APR_SUCCESS;
     if (logs_count > 0)
         return store->separate ? zk_owner_check_logs(store->snapshot_dir, store->log_dir, scratch, note) : APR_SUCCESS;
     if (were_renamed_by_other(store, files[snapshots - 1].zxid, scratch)) {
@@ -234,7 +252,7 @@ apr_status_t zk_store_find_lost_logs(zk_store_t *store, apr_pool_t *scratch, zk_
     if (rv == APR_SUCCESS && !are_elsewhere(store, last, scratch))
         return APR_SUCCESS;
     store->lacks_logs = are_given_up(store, scratch);
-    if (store->lacks_logs)
+    if (store->lacks_logs || (last != NULL && strcmp(last, store->log_dir) == 0 && await_logs(store, scratch)))
         return APR_SUCCESS;
     if (rv != APR_SUCCESS)
         return zk_note_prefix(note, rv, "there are no transaction logs in '%s', and their last location is unknown",

@@ -6,7 +6,11 @@
  * snapshots of one history and the logs of another, and their zxids do not show that.  So separate directories carry
  * the same history ID.  A missing ID proves nothing, because cleanup jobs, copies and older releases drop it.  Each
  * member has its own ID, so those of two members are not compared.  A partial copy can leave another ID behind, so the
- * content of the files overrules the IDs. */
+ * content of the files overrules the IDs.
+ *
+ * A member that starts without its logs gives the log directory a new ID, and the snapshots take that ID only with a
+ * leader's state.  Until then, the member gets its vote back with the old logs.  Afterwards those lack its latest
+ * writes, so the snapshots remember their ID. */
 #include "store/owner.h"
 
 #include <string.h>
@@ -24,23 +28,19 @@
 
 enum { RECORD_BYTES_MAX = 1 << 30 };
 
-typedef struct history {
-    int64_t id;        /* the time at which it was chosen; 0: unknown */
-    int64_t member_id; /* 0: a standalone server or a tool */
-    int64_t used_id;   /* the last ID with which a start found data; 0: none */
-} history_t;
-
 void zk_owner_write(const zk_store_t *store, const char *dir, apr_pool_t *scratch)
 {
+    const bool has_logs = !store->separate || strcmp(dir, store->log_dir) == 0;
+    const zk_history_ids_t *history = has_logs ? &store->logs_history : &store->snapshots_history;
     const char *path = apr_pstrcat(scratch, dir, "/" ZK_STORE_OWNER_NAME, NULL);
     const char *text = apr_psprintf(scratch, "%" APR_INT64_T_FMT "\n" ZK_STORE_OWNER_LOGS "%s\n", plat_process_id(),
-                                    store->separate && strcmp(dir, store->log_dir) != 0 ? store->log_dir : ".");
+                                    has_logs ? "." : store->log_dir);
     apr_status_t rv;
 
     if (store->separate)
         text = apr_psprintf(scratch,
                             "%s" HISTORY_PREFIX "%" APR_INT64_T_FMT " %" APR_INT64_T_FMT " %" APR_INT64_T_FMT "\n",
-                            text, store->history_id, store->options.member_id, store->used_history_id);
+                            text, history->id, store->options.member_id, history->used_id);
     /* In place, because on a full disk the file would otherwise keep the process id of an earlier server. */
     rv = zk_disk_write_file(path, text, ZK_FILE_IN_PLACE, NULL, scratch, NULL);
     if (APR_STATUS_IS_EACCES(rv) && apr_file_remove(path, scratch) == APR_SUCCESS) /* left by another account */
@@ -55,9 +55,9 @@ int64_t zk_owner_process(const char *dir, apr_pool_t *scratch)
     return owner.numbers[0];
 }
 
-static history_t read_history(const char *dir, apr_pool_t *scratch)
+static zk_history_ids_t read_history(const char *dir, apr_pool_t *scratch)
 {
-    history_t history = {0};
+    zk_history_ids_t history = {0};
     zk_marker_t owner;
     char *end;
 
@@ -67,28 +67,60 @@ static history_t read_history(const char *dir, apr_pool_t *scratch)
     history.id = apr_strtoi64(owner.texts[1] + sizeof(HISTORY_PREFIX) - 1, &end, 10);
     history.member_id = apr_strtoi64(end, &end, 10);
     history.used_id = apr_strtoi64(end, NULL, 10);
-    return *end == ' ' ? history : (history_t){0};
+    return *end == ' ' ? history : (zk_history_ids_t){0};
 }
 
 void zk_owner_choose_history(zk_store_t *store, apr_pool_t *scratch)
 {
-    const history_t before = read_history(store->log_dir, scratch);
+    const zk_history_ids_t before = read_history(store->log_dir, scratch);
     const bool has_logs = zk_data_files_newest(store->log_dir, "log", scratch) >= 0;
     const int64_t snapshot_zxid = zk_data_files_newest(store->snapshot_dir, "snapshot", scratch);
+    const bool awaits_logs = atomic_load(&store->awaits_logs);
+    zk_history_ids_t *snapshots = &store->snapshots_history, *logs = &store->logs_history;
 
+    *snapshots = read_history(store->snapshot_dir, scratch);
+    if (snapshots->used_id == snapshots->id) /* as earlier releases wrote it */
+        snapshots->used_id = 0;
     /* The log directory's ID comes first, because its owner file is written last. */
-    store->history_id = has_logs ? before.id : 0;
-    if (store->history_id == 0 && snapshot_zxid >= 0)
-        store->history_id = read_history(store->snapshot_dir, scratch).id;
-    if (store->history_id == 0)
-        store->history_id = apr_time_now();
-    if (has_logs || snapshot_zxid > 0)
-        store->used_history_id = store->history_id;
-    else
-        store->used_history_id = before.used_id != 0 ? before.used_id : before.id;
+    logs->id = has_logs ? before.id : 0;
+    if (logs->id == 0 && snapshot_zxid >= 0 && !awaits_logs)
+        logs->id = snapshots->id;
+    if (logs->id == 0)
+        logs->id = apr_time_now();
+    logs->used_id = has_logs || snapshot_zxid > 0 || awaits_logs ? logs->id
+                    : before.used_id != 0                        ? before.used_id
+                                                                 : before.id;
+    if (!awaits_logs)
+        snapshots->id = logs->id;
 }
 
-static bool differ(history_t a, history_t b)
+bool zk_owner_has_history(const char *dir, apr_pool_t *scratch)
+{
+    return read_history(dir, scratch).id != 0;
+}
+
+bool zk_owner_has_replaced_logs(const zk_store_t *store, apr_pool_t *scratch)
+{
+    const zk_history_ids_t snapshots = read_history(store->snapshot_dir, scratch);
+
+    return snapshots.used_id != 0 && snapshots.used_id != snapshots.id &&
+           snapshots.used_id == read_history(store->log_dir, scratch).id;
+}
+
+apr_status_t zk_owner_adopt_log_dir(zk_store_t *store, apr_pool_t *scratch, zk_note_t *note)
+{
+    apr_status_t rv = zk_store_mark_no_vote(store, scratch, note);
+
+    if (rv != APR_SUCCESS)
+        return rv;
+    store->snapshots_history.used_id = store->snapshots_history.id;
+    store->snapshots_history.id = store->logs_history.id;
+    zk_owner_write(store, store->snapshot_dir, scratch);
+    atomic_store(&store->awaits_logs, false);
+    return APR_SUCCESS;
+}
+
+static bool differ(zk_history_ids_t a, zk_history_ids_t b)
 {
     return a.id != 0 && b.id != 0 && a.id != b.id &&
            (a.member_id == b.member_id || a.member_id == 0 || b.member_id == 0);
@@ -96,8 +128,8 @@ static bool differ(history_t a, history_t b)
 
 bool zk_owner_is_other_log_dir(const zk_store_t *store, apr_pool_t *scratch)
 {
-    const history_t snapshots = read_history(store->snapshot_dir, scratch);
-    const history_t logs = read_history(store->log_dir, scratch);
+    const zk_history_ids_t snapshots = read_history(store->snapshot_dir, scratch);
+    const zk_history_ids_t logs = read_history(store->log_dir, scratch);
 
     return differ(snapshots, logs) && snapshots.id != logs.used_id;
 }
@@ -142,7 +174,7 @@ static bool continue_snapshot(const zk_data_file_t *logs, size_t count, const zk
 
 apr_status_t zk_owner_check_logs(const char *snapshot_dir, const char *log_dir, apr_pool_t *scratch, zk_note_t *note)
 {
-    const history_t history = read_history(log_dir, scratch);
+    const zk_history_ids_t history = read_history(log_dir, scratch);
     const zk_data_file_t *snapshots, *logs;
     size_t snapshots_count, count;
 

@@ -13,6 +13,14 @@ int64_t zk_owner_process(const char *dir, apr_pool_t *scratch);
 /* Set the history IDs of STORE, whose directories are separate.  Without data, it begins a new history. */
 void zk_owner_choose_history(zk_store_t *store, apr_pool_t *scratch);
 
+bool zk_owner_has_history(const char *dir, apr_pool_t *scratch);
+
+/* Is STORE's log directory the one that another has replaced? */
+bool zk_owner_has_replaced_logs(const zk_store_t *store, apr_pool_t *scratch);
+
+/* Before STORE, which awaits its logs, installs a leader's snapshot: give up the former log directory. */
+apr_status_t zk_owner_adopt_log_dir(zk_store_t *store, apr_pool_t *scratch, zk_note_t *note);
+
 /* STORE's log directory has no logs.  Do the owner files show that its snapshots were written with another one? */
 bool zk_owner_is_other_log_dir(const zk_store_t *store, apr_pool_t *scratch);
 

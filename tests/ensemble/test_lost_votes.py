@@ -147,3 +147,55 @@ def test_it_joins_after_an_ephemeral_has_expired_in_a_standalone_run(ours):
     wait_for(lambda: not reader.exists('/kept/ephemeral'), 'the expiry')
     alone.stop()
     assert not refuses_at_start(member)
+
+
+def with_log_volumes(ours):
+    ensemble = steps.patient([ours] * 3)
+    for member in ensemble:
+        member.cfg['dataLogDir'] = member.home + '/datalog'
+    return ensemble
+
+
+def unmount(member):
+    Path(member.cfg['dataLogDir']).rename(member.home + '/volume')
+
+
+def mount(member):
+    shutil.rmtree(member.cfg['dataLogDir'])
+    Path(member.home, 'volume').rename(member.cfg['dataLogDir'])
+
+
+def test_a_member_with_a_new_log_disk_joins_but_elects_nobody(ours):
+    ensemble = acknowledge_without_server_2(with_log_volumes(ours))
+    unmount(ensemble[1])
+    ensemble[1].launch().wait_for_log('This server has no state that counts')
+    ensemble[1].stop()
+    assert_election_waits_for_server_3(ensemble)
+    assert '/lost' in same_tree(launch(ensemble, 1).settle())
+    ensemble.kill_all()
+    assert stat_of(launch(ensemble, 1, 2).settle()[1], '/lost')
+
+
+def test_log_volumes_that_are_late_on_all_members_lose_nothing(ours):
+    ensemble = acknowledge_without_server_2(with_log_volumes(ours))
+    for member in ensemble:
+        unmount(member)
+        member.launch()
+    ensemble[1].wait_for_log('If all members log this')
+    assert set(ensemble.roles().values()) == {None}
+    for member in ensemble:
+        member.stop()
+        mount(member)
+    assert stat_of(launch(ensemble, 1, 2).settle()[2], '/lost')
+
+
+def test_a_log_volume_that_returns_after_its_replacement_has_no_vote(ours):
+    ensemble = with_log_volumes(ours).start(leader=3)
+    create(ensemble[1], '/first')
+    same_tree(ensemble)
+    ensemble[1].stop()
+    unmount(ensemble[1])
+    acknowledge_without_server_2(ensemble)
+    mount(ensemble[1])
+    assert_election_waits_for_server_3(ensemble)
+    assert '/lost' in same_tree(launch(ensemble, 1).settle())
