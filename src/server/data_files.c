@@ -2,7 +2,14 @@
  *
  *   disk thread        finds that the log is gone, and withholds the report of a client's write (disk_thread.c)
  *   snapshot thread    decides whether the directory may be repaired (store/needed_check.c)
- *   main thread        requests the snapshot; the disk thread then writes the waiting records again */
+ *   main thread        requests the snapshot; the disk thread then writes the waiting records again
+ *
+ *   state of the files    entered when                              the last group       zk_log_state_t
+ *   COMPLETE              all needed files are in place             STORED               not lost
+ *   LOST, LOST_OPEN_LOG   one is GONE, TRUNCATED or OVERWRITTEN     UNSTORED             lost if the repair fails
+ *   COMPLETE again        the repair's snapshot is durable          DISCARDED, STORED    not lost
+ *   DETACHED              the verdict is to stop or to wait         STORED only where    lost after a stop, unless
+ *                                                                   a start finds it     the files moved along */
 #include "server/server_internal.h"
 
 #include "server/restore.h"
