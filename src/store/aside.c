@@ -87,7 +87,7 @@ void zk_store_supersede_log(const zk_store_t *store, const zk_data_file_t *log, 
 
     if (put_aside(store, store->log_dir, log, ZK_STORE_SUPERSEDED, scratch, &note) != APR_SUCCESS)
         zk_warn("Remove the truncated log before the next start: %s", note.text);
-    (void)zk_disk_sync_dir(store->log_dir, store->faults);
+    (void)zk_disk_sync_dir(store->log_dir, store->faults, NULL);
 }
 
 /* Put the files of KIND in DIR up to ZXID_MAX aside, then sync DIR.  The oldest go first: logs
@@ -105,12 +105,7 @@ static apr_status_t put_kind_aside(const zk_store_t *store, const char *dir, con
         rv = put_aside(store, dir, &files[i], suffix, scratch, note);
         *count += rv == APR_SUCCESS;
     }
-    if (rv != APR_SUCCESS)
-        return rv;
-    rv = zk_disk_sync_dir(dir, store->faults);
-    if (rv != APR_SUCCESS)
-        return zk_note(note, rv, "cannot sync directory '%s'", dir);
-    return APR_SUCCESS;
+    return rv == APR_SUCCESS ? zk_disk_sync_dir(dir, store->faults, note) : rv;
 }
 
 apr_status_t zk_store_put_aside(const zk_store_t *store, int64_t zxid_max, const char *suffix,
@@ -163,10 +158,7 @@ static apr_status_t rename_durably(const zk_store_t *store, const char *from, co
 
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot rename '%s' to '%s'", from, to);
-    rv = zk_disk_sync_dir(store->snapshot_dir, store->faults);
-    if (rv != APR_SUCCESS)
-        return zk_note(note, rv, "cannot sync directory '%s'", store->snapshot_dir);
-    return APR_SUCCESS;
+    return zk_disk_sync_dir(store->snapshot_dir, store->faults, note);
 }
 
 /* Is the data that of a standalone server, which joins an ensemble for the first time?  The newest files are renamed
@@ -192,9 +184,9 @@ apr_status_t zk_store_finish_install(zk_store_t *store, apr_pool_t *scratch, zk_
     if (rv != APR_SUCCESS || file.path == NULL)
         return rv;
     /* A file that exists is not durable yet: the process may have ended right after the rename. */
-    rv = zk_disk_sync_dir(store->snapshot_dir, store->faults);
+    rv = zk_disk_sync_dir(store->snapshot_dir, store->faults, note);
     if (rv != APR_SUCCESS)
-        return zk_note(note, rv, "cannot sync directory '%s'", store->snapshot_dir);
+        return rv;
     name = file.name + strlen(ZK_STORE_INSTALL_PREFIX);
     zk_needed_forget(store);
     is_kept = file.zxid > 0 && is_standalone_data(store, scratch);

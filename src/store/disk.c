@@ -57,6 +57,14 @@ apr_status_t zk_disk_sync(apr_file_t *file, zk_disk_faults_t *faults)
     return omits_syncs ? apr_file_flush(file) : plat_file_datasync(file);
 }
 
+apr_status_t zk_disk_finish(apr_file_t *file, apr_status_t rv, zk_disk_faults_t *faults)
+{
+    const apr_status_t synced = rv == APR_SUCCESS ? zk_disk_sync(file, faults) : rv;
+    const apr_status_t closed = file != NULL ? apr_file_close(file) : APR_SUCCESS;
+
+    return synced != APR_SUCCESS ? synced : closed;
+}
+
 apr_status_t zk_disk_cut(apr_file_t *file, int64_t bytes, zk_disk_faults_t *faults)
 {
     apr_status_t rv = fault(faults);
@@ -93,16 +101,18 @@ bool zk_disk_lacks_dir_sync(const char *path)
     return !omits_syncs && !plat_dir_has_sync(path);
 }
 
-apr_status_t zk_disk_sync_dir(const char *path, zk_disk_faults_t *faults)
+apr_status_t zk_disk_sync_dir(const char *path, zk_disk_faults_t *faults, zk_note_t *note)
 {
     apr_status_t rv = fault(faults);
 
-    return rv != APR_SUCCESS || omits_syncs ? rv : plat_dir_sync(path);
+    if (rv == APR_SUCCESS && !omits_syncs)
+        rv = plat_dir_sync(path);
+    return rv == APR_SUCCESS ? rv : zk_note(note, rv, "cannot sync directory '%s'", path);
 }
 
 apr_status_t zk_disk_sync_path(const char *path, apr_pool_t *scratch)
 {
     if (!omits_syncs)
         zk_dir_sync_parents(path, scratch);
-    return zk_disk_sync_dir(path, NULL);
+    return zk_disk_sync_dir(path, NULL, NULL);
 }

@@ -34,7 +34,10 @@ apr_status_t zk_disk_sync(apr_file_t *file, zk_disk_faults_t *faults);
 apr_status_t zk_disk_cut(apr_file_t *file, int64_t bytes, zk_disk_faults_t *faults);
 apr_status_t zk_disk_replace(const char *from, const char *to, zk_disk_faults_t *faults);
 apr_status_t zk_disk_remove(const char *path, zk_disk_faults_t *faults, apr_pool_t *pool);
-apr_status_t zk_disk_sync_dir(const char *path, zk_disk_faults_t *faults);
+apr_status_t zk_disk_sync_dir(const char *path, zk_disk_faults_t *faults, zk_note_t *note);
+
+/* Close FILE, which may be NULL, after a sync if RV is APR_SUCCESS.  Returns the first error. */
+apr_status_t zk_disk_finish(apr_file_t *file, apr_status_t rv, zk_disk_faults_t *faults);
 
 /* zk_file_write of TEXT, which counts as one call. */
 apr_status_t zk_disk_write_file(const char *path, const char *text, int flags, zk_disk_faults_t *faults,

@@ -94,18 +94,17 @@ static bool overwrite_padded(const zk_store_t *store, const char *path, const ch
     size_t length = strlen(text), size;
     apr_finfo_t info;
     apr_file_t *file;
-    bool is_extended;
+    apr_status_t rv;
 
     if (apr_stat(&info, path, APR_FINFO_SIZE, scratch) != APR_SUCCESS || info.size >= FILE_BYTES_MAX)
         return false;
     size = (size_t)info.size;
     memset(padded, '\n', sizeof(padded));
     if (size < length) {
-        if (zk_disk_open(&file, path, APR_FOPEN_WRITE | APR_FOPEN_APPEND, store->faults, scratch) != APR_SUCCESS)
-            return false;
-        is_extended = zk_disk_write(file, padded, length - size, store->faults) == APR_SUCCESS &&
-                      zk_disk_sync(file, store->faults) == APR_SUCCESS;
-        return apr_file_close(file) == APR_SUCCESS && is_extended && overwrite(store, path, text, scratch);
+        rv = zk_disk_open(&file, path, APR_FOPEN_WRITE | APR_FOPEN_APPEND, store->faults, scratch);
+        if (rv == APR_SUCCESS)
+            rv = zk_disk_write(file, padded, length - size, store->faults);
+        return zk_disk_finish(file, rv, store->faults) == APR_SUCCESS && overwrite(store, path, text, scratch);
     }
     memcpy(padded, text, length);
     padded[size] = '\0';
@@ -134,7 +133,6 @@ apr_status_t zk_epoch_save(const zk_store_t *store, const char *name, int64_t ep
     const char *temp = apr_pstrcat(scratch, path, ".tmp", NULL);
     const char *text = apr_psprintf(scratch, "%" APR_INT64_T_FMT, epoch);
     apr_file_t *file = NULL;
-    apr_status_t closed;
     apr_status_t rv = zk_needed_verify(store->needed, note);
 
     if (rv != APR_SUCCESS)
@@ -143,12 +141,7 @@ apr_status_t zk_epoch_save(const zk_store_t *store, const char *name, int64_t ep
                       store->faults, scratch);
     if (rv == APR_SUCCESS)
         rv = zk_disk_write(file, text, strlen(text), store->faults);
-    if (rv == APR_SUCCESS)
-        rv = zk_disk_sync(file, store->faults);
-    if (file != NULL) {
-        closed = apr_file_close(file);
-        rv = rv != APR_SUCCESS ? rv : closed;
-    }
+    rv = zk_disk_finish(file, rv, store->faults);
     if (rv == APR_SUCCESS)
         rv = put_in_place(store, temp, path, text, scratch);
     if (APR_STATUS_IS_ENOSPC(rv) && overwrite_padded(store, path, text, scratch)) {
@@ -156,8 +149,7 @@ apr_status_t zk_epoch_save(const zk_store_t *store, const char *name, int64_t ep
         rv = APR_SUCCESS;
     }
     if (rv == APR_SUCCESS)
-        rv = zk_disk_sync_dir(store->snapshot_dir,
-                              store->faults); /* the new name is durable only after this */
+        rv = zk_disk_sync_dir(store->snapshot_dir, store->faults, NULL); /* the new name is durable only after this */
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot save epoch %" PRId64 " in '%s'", epoch, path);
     return APR_SUCCESS;

@@ -38,9 +38,7 @@ static apr_status_t copy_bytes(const zk_store_t *store, const char *path, apr_of
 
 apr_status_t zk_log_copy_whole(const zk_store_t *store, const char *path, apr_file_t *to, apr_pool_t *scratch)
 {
-    apr_status_t rv = copy_bytes(store, path, 0, to, 0, scratch);
-
-    return rv == APR_SUCCESS ? zk_disk_sync(to, store->faults) : rv;
+    return zk_disk_finish(to, copy_bytes(store, path, 0, to, 0, scratch), store->faults);
 }
 
 void zk_log_report_given_up(const zk_store_t *store, const char *path, apr_pool_t *scratch)
@@ -75,14 +73,12 @@ void zk_log_copy_end(const zk_store_t *store, const char *path, int64_t offset, 
         rv = zk_disk_write(file, header, sizeof(header), store->faults);
         if (rv == APR_SUCCESS)
             rv = copy_bytes(store, path, offset, file, sizeof(header), scratch);
-        if (rv == APR_SUCCESS)
-            rv = zk_disk_sync(file, store->faults);
-        apr_file_close(file);
+        rv = zk_disk_finish(file, rv, store->faults);
         if (rv != APR_SUCCESS)
             (void)apr_file_remove(saved, scratch);
     }
     if (rv == APR_SUCCESS) {
-        (void)zk_disk_sync_dir(store->log_dir, store->faults);
+        (void)zk_disk_sync_dir(store->log_dir, store->faults, NULL);
         zk_log_report_given_up(store, saved, scratch);
     } else {
         zk_note(&note, rv, "cannot write '%s'", saved);

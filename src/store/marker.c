@@ -141,12 +141,9 @@ apr_status_t zk_store_marker_set(const zk_store_t *store, const char *name, apr_
     apr_status_t rv =
         zk_disk_open(&file, path, APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_TRUNCATE, store->faults, scratch);
 
+    rv = zk_disk_finish(file, rv, store->faults);
     if (rv == APR_SUCCESS)
-        rv = zk_disk_sync(file, store->faults);
-    if (file != NULL)
-        (void)apr_file_close(file);
-    if (rv == APR_SUCCESS)
-        rv = zk_disk_sync_dir(store->snapshot_dir, store->faults);
+        rv = zk_disk_sync_dir(store->snapshot_dir, store->faults, NULL);
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot write '%s'", path);
     return APR_SUCCESS;
@@ -171,7 +168,7 @@ apr_status_t zk_store_marker_remove(const zk_store_t *store, const char *name, a
         return rv;
     rv = zk_disk_remove(path_of(store, name, scratch), store->faults, scratch);
     if (rv == APR_SUCCESS)
-        rv = zk_disk_sync_dir(store->snapshot_dir, store->faults);
+        rv = zk_disk_sync_dir(store->snapshot_dir, store->faults, NULL);
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot remove '%s'", path_of(store, name, scratch));
     return APR_SUCCESS;

@@ -218,9 +218,8 @@ static apr_status_t cut_hole(zk_replay_t *replay, const zk_data_file_t *log, int
     rv = plat_copy_create(&file, saved, APR_FOPEN_EXCL, log->path, scratch);
     if (rv == APR_SUCCESS) {
         rv = zk_log_copy_whole(store, log->path, file, scratch);
-        apr_file_close(file);
         if (rv == APR_SUCCESS)
-            rv = zk_disk_sync_dir(store->log_dir, store->faults);
+            rv = zk_disk_sync_dir(store->log_dir, store->faults, NULL);
         if (rv != APR_SUCCESS)
             (void)apr_file_remove(saved, scratch);
     }
@@ -305,7 +304,7 @@ static apr_status_t remove_stillborn(zk_replay_t *replay, const char *path)
         return APR_SUCCESS;
     rv = zk_disk_remove(path, replay->store->faults, replay->scratch);
     if (rv == APR_SUCCESS)
-        rv = zk_disk_sync_dir(replay->store->log_dir, replay->store->faults);
+        rv = zk_disk_sync_dir(replay->store->log_dir, replay->store->faults, NULL);
     if (rv != APR_SUCCESS)
         return zk_note(replay->note, rv, "cannot remove '%s'", path);
     return APR_SUCCESS;

@@ -63,7 +63,7 @@ static apr_status_t rename_back(const zk_store_t *store, const char *dir,
     to = apr_pstrcat(scratch, dir, "/", name, NULL);
     rv = zk_disk_replace(file->path, to, store->faults);
     if (rv == APR_SUCCESS)
-        rv = zk_disk_sync_dir(dir, store->faults);
+        rv = zk_disk_sync_dir(dir, store->faults, NULL);
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot rename '%s' to '%s'", file->path, to);
     zk_info("Restored: %s", to);

@@ -41,7 +41,7 @@ static apr_status_t move_away(const zk_store_t *store, const zk_data_file_t *log
     if (APR_STATUS_IS_EEXIST(rv)) /* an earlier start has ended here */
         rv = APR_SUCCESS;
     if (rv == APR_SUCCESS)
-        rv = zk_disk_sync_dir(store->log_parent, store->faults);
+        rv = zk_disk_sync_dir(store->log_parent, store->faults, NULL);
     for (i = 0; rv == APR_SUCCESS && i < count; i++) {
         const char *to = apr_pstrcat(scratch, dir, "/", logs[i].name, NULL);
         apr_finfo_t info;
@@ -51,9 +51,9 @@ static apr_status_t move_away(const zk_store_t *store, const zk_data_file_t *log
                  : zk_disk_replace(logs[i].path, to, store->faults);
     }
     if (rv == APR_SUCCESS)
-        rv = zk_disk_sync_dir(dir, store->faults);
+        rv = zk_disk_sync_dir(dir, store->faults, NULL);
     if (rv == APR_SUCCESS)
-        rv = zk_disk_sync_dir(store->log_dir, store->faults);
+        rv = zk_disk_sync_dir(store->log_dir, store->faults, NULL);
     if (rv != APR_SUCCESS)
         return zk_note(note, rv,
                        "the logs in '%s' (dataLogDir) are from before the restore, and cannot be moved "

@@ -131,15 +131,6 @@ static apr_status_t remove_file(const zk_store_t *store, const char *path, apr_p
     return APR_SUCCESS;
 }
 
-static apr_status_t sync_dir(const zk_store_t *store, const char *dir, zk_note_t *note)
-{
-    apr_status_t rv = zk_disk_sync_dir(dir, store->faults);
-
-    if (rv != APR_SUCCESS)
-        return zk_note(note, rv, "cannot sync directory '%s'", dir);
-    return APR_SUCCESS;
-}
-
 /* The number of snapshots, counted from the oldest, that can be kept.  Snapshots are written one at
  * a time, so if one holds no newer transactions, neither do the older ones. */
 static apr_status_t count_staying(size_t *staying, const zk_data_file_t *files, size_t count, int64_t zxid,
@@ -186,7 +177,7 @@ static apr_status_t cut_logs(zk_store_t *store, const zk_data_file_t *logs, size
         rv = saves_records ? zk_store_put_log_aside(store, &logs[i - 1], scratch, note)
                            : remove_file(store, logs[i - 1].path, scratch, note);
     if (rv == APR_SUCCESS && kept < count)
-        rv = sync_dir(store, store->log_dir, note);
+        rv = zk_disk_sync_dir(store->log_dir, store->faults, note);
     if (rv == APR_SUCCESS && saves_records && cut.found == ZK_TXNLOG_RECORD)
         zk_log_copy_end(store, logs[kept - 1].path, cut.offset, cut.zxid, scratch);
     if (rv == APR_SUCCESS && cut.found != ZK_TXNLOG_END)
@@ -238,7 +229,7 @@ static apr_status_t truncate_files(zk_store_t *store, int64_t zxid, apr_pool_t *
     for (i = snapshots_count; rv == APR_SUCCESS && i > staying; i--)
         rv = remove_file(store, snapshots[i - 1].path, scratch, note);
     if (rv == APR_SUCCESS && staying < snapshots_count)
-        rv = sync_dir(store, store->snapshot_dir, note);
+        rv = zk_disk_sync_dir(store->snapshot_dir, store->faults, note);
     if (rv == APR_SUCCESS)
         rv = cut_logs(store, logs, logs_count, kept, cut, true, scratch, note);
     if (rv == APR_SUCCESS && kept > 0)
