@@ -24,33 +24,10 @@
 #include "base/file_in_use.h"
 #include "base/log.h"
 #include "base/plat.h"
+#include "base/value.h"
 #include "store/needed.h"
 
 enum { FILE_BYTES_MAX = 64 };
-
-/* Long.parseLong(text): an optional sign and digits, nothing else. */
-static bool parse_long(const char *text, size_t length, int64_t *value)
-{
-    bool negative = length > 0 && text[0] == '-';
-    size_t i = length > 0 && (text[0] == '-' || text[0] == '+') ? 1 : 0;
-    uint64_t limit = (uint64_t)INT64_MAX + (negative ? 1 : 0);
-    uint64_t sum = 0;
-
-    if (i == length)
-        return false;
-    for (; i < length; i++) {
-        uint64_t digit;
-
-        if (text[i] < '0' || text[i] > '9')
-            return false;
-        digit = (uint64_t)(text[i] - '0');
-        if (sum > (limit - digit) / 10)
-            return false;
-        sum = sum * 10 + digit;
-    }
-    *value = negative ? (int64_t)(0 - sum) : (int64_t)sum;
-    return true;
-}
 
 apr_status_t zk_epoch_read(int64_t *epoch, const zk_store_t *store, const char *name,
                            apr_pool_t *scratch, zk_note_t *note)
@@ -67,7 +44,8 @@ apr_status_t zk_epoch_read(int64_t *epoch, const zk_store_t *store, const char *
         return rv;
     for (line = 0; line < length && text[line] != '\n' && text[line] != '\r'; line++)
         ;
-    if (line == FILE_BYTES_MAX || !parse_long(text, line, epoch))
+    if (line == FILE_BYTES_MAX || memchr(text, '\0', line) != NULL ||
+        !zk_value_parse_int(apr_pstrmemdup(scratch, text, line), epoch, INT64_MIN, INT64_MAX))
         return zk_note(note, ZK_E_CORRUPT, "file '%s' does not hold a number", path);
     return APR_SUCCESS;
 }
