@@ -128,6 +128,12 @@ apr_status_t zk_store_files_list(const zk_store_t *store, const zk_data_file_t *
                                  size_t *count, const char *kind, apr_pool_t *pool,
                                  zk_note_t *note);
 
+/* The index of the log that holds the record after ZXID, or ends before it. */
+size_t zk_data_files_find_log(const zk_data_file_t *logs, size_t count, int64_t zxid);
+
+/* The number of STORE's snapshots and logs, including a snapshot whose install is under way. */
+apr_status_t zk_store_count_files(const zk_store_t *store, size_t *count, apr_pool_t *scratch, zk_note_t *note);
+
 /* The zxid in the name of the newest file of KIND in DIR; -1 if there is none. */
 int64_t zk_data_files_newest(const char *dir, const char *kind, apr_pool_t *scratch);
 

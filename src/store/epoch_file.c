@@ -240,36 +240,17 @@ apr_status_t zk_epoch_load(zk_store_t *store, int64_t last_zxid, zk_epochs_t *ep
 
 /* ---- epochs whose data is gone ---- */
 
-/* Is there no snapshot and no log, although none was put aside? */
-static apr_status_t is_bare(const zk_store_t *store, bool *bare, apr_pool_t *scratch,
-                            zk_note_t *note)
-{
-    const zk_data_file_t *files;
-    zk_data_file_t install = {.path = NULL};
-    size_t snapshots = 0;
-    size_t logs = 0;
-    bool has_no_vote = true;
-    apr_status_t rv = zk_store_marker_find(store, ZK_STORE_NO_VOTE, &has_no_vote, scratch, note);
-
-    if (rv == APR_SUCCESS)
-        rv = zk_store_install_under_way(store, &install, scratch, note);
-    if (rv == APR_SUCCESS)
-        rv = zk_store_files_list(store, &files, &snapshots, "snapshot", scratch, note);
-    if (rv == APR_SUCCESS)
-        rv = zk_store_files_list(store, &files, &logs, "log", scratch, note);
-    *bare = !has_no_vote && install.path == NULL && snapshots + logs == 0;
-    return rv;
-}
-
 apr_status_t zk_epoch_forget(zk_store_t *store, apr_pool_t *scratch, zk_note_t *note)
 {
     static const char *const names[2] = {"currentEpoch", "acceptedEpoch"};
-    bool bare = false;
+    bool has_no_vote = true;
     int64_t epoch;
-    size_t i;
-    apr_status_t rv = is_bare(store, &bare, scratch, note);
+    size_t count = 0;
+    apr_status_t rv = zk_store_marker_find(store, ZK_STORE_NO_VOTE, &has_no_vote, scratch, note);
 
-    for (i = 0; rv == APR_SUCCESS && bare && i < 2; i++) {
+    if (rv == APR_SUCCESS)
+        rv = zk_store_count_files(store, &count, scratch, note);
+    for (size_t i = 0; rv == APR_SUCCESS && !has_no_vote && count == 0 && i < 2; i++) {
         if (zk_epoch_read(&epoch, store, names[i], scratch, NULL) != APR_SUCCESS || epoch <= 0)
             continue; /* zk_epoch_load handles files that are missing or damaged */
         zk_warn("There is no data in '%s', but %s is %" PRId64

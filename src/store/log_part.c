@@ -108,17 +108,13 @@ apr_status_t zk_store_read_log(zk_store_t *store, int64_t zxid, int64_t *epoch_e
     const zk_data_file_t *files;
     size_t count;
     size_t i;
-    size_t first = 0;
     bool usable = true;
     apr_status_t rv = zk_data_files_list(&files, &count, store->log_dir, "log", scratch, note);
 
     if (rv == APR_SUCCESS)
         rv = zk_data_files_list(&part.snapshots.files, &part.snapshots.count, store->snapshot_dir,
                                 "snapshot", scratch, note);
-    for (i = 0; i < count; i++)
-        if (files[i].zxid <= zxid && (i == 0 || files[i].zxid != files[i - 1].zxid))
-            first = i;
-    for (i = first; rv == APR_SUCCESS && usable && !part.ended && i < count; i++)
+    for (i = zk_data_files_find_log(files, count, zxid); rv == APR_SUCCESS && usable && !part.ended && i < count; i++)
         if (i == 0 || files[i].zxid != files[i - 1].zxid)
             rv = read_file(store, &part, &files[i], &usable, scratch, note);
     if (rv == APR_SUCCESS && (!usable || !part.anchored))

@@ -207,7 +207,7 @@ apr_status_t zk_store_find_lost_logs(zk_store_t *store, apr_pool_t *scratch, zk_
     const zk_data_file_t *logs;
     size_t snapshots = 0, logs_count = 0;
     const char *last, *moved;
-    bool has_lock;
+    bool has_lock, is_renamed;
     apr_status_t rv =
         zk_data_files_list(&files, &snapshots, store->snapshot_dir, "snapshot", scratch, note);
 
@@ -221,25 +221,21 @@ apr_status_t zk_store_find_lost_logs(zk_store_t *store, apr_pool_t *scratch, zk_
         return APR_SUCCESS;
     if (logs_count > 0)
         return store->separate ? zk_owner_check_logs(store->snapshot_dir, store->log_dir, scratch, note) : APR_SUCCESS;
-    if (were_renamed_by_other(store, files[snapshots - 1].zxid, scratch)) {
-        store->lacks_logs = are_given_up(store, scratch);
-        return store->lacks_logs ? APR_SUCCESS
-                                 : zk_note(note, ZK_E_CONFIG,
-                                           "the logs in '%s' have writes that the snapshots lack, but a start with "
-                                           "another dataDir has renamed them. To use them, rename each log-N.damaged "
-                                           "to log.N; to start without them, create the empty file '%s/initialize'",
-                                           store->log_dir, store->log_parent);
-    }
+    is_renamed = were_renamed_by_other(store, files[snapshots - 1].zxid, scratch);
     moved = store->separate ? zk_lost_logs_moved_dir(store->snapshot_dir, store->log_dir, scratch) : NULL;
-    if (moved != NULL) {
-        store->lacks_logs = are_given_up(store, scratch);
-        return store->lacks_logs ? APR_SUCCESS
-                                 : zk_note(note, ZK_E_CONFIG,
-                                           "the data in '%s' is from before a restore, which moved the transaction "
-                                           "logs to '%s'. To undo the restore, move them back to '%s'; to start "
-                                           "without their writes, create the empty file '%s/initialize'",
-                                           store->snapshot_dir, moved, store->log_dir, store->log_parent);
-    }
+    store->lacks_logs = (is_renamed || moved != NULL) && are_given_up(store, scratch);
+    if (store->lacks_logs)
+        return APR_SUCCESS;
+    if (is_renamed)
+        return zk_note(note, ZK_E_CONFIG,
+                       "the logs in '%s' have writes that the snapshots lack, but a start with another dataDir has "
+                       "renamed them. To use them, rename each log-N.damaged to log.N; to start without them, create "
+                       "the empty file '%s/initialize'", store->log_dir, store->log_parent);
+    if (moved != NULL)
+        return zk_note(note, ZK_E_CONFIG,
+                       "the data in '%s' is from before a restore, which moved the transaction logs to '%s'. To undo "
+                       "the restore, move them back to '%s'; to start without their writes, create the empty file "
+                       "'%s/initialize'", store->snapshot_dir, moved, store->log_dir, store->log_parent);
     rv = zk_store_marker_find(store, ZK_STORE_LOCK_NAME, &has_lock, scratch, note);
     if (rv != APR_SUCCESS)
         return rv;

@@ -26,15 +26,6 @@ static apr_status_t refuse_prefix(const char *dir, const char *prefix, const cha
     return APR_STATUS_IS_ENOENT(rv) ? APR_SUCCESS : rv;
 }
 
-static bool has_files(const zk_store_t *store, const char *kind, apr_pool_t *scratch)
-{
-    const zk_data_file_t *files;
-    size_t count = 0;
-
-    return zk_store_files_list(store, &files, &count, kind, scratch, NULL) == APR_SUCCESS &&
-           count > 0;
-}
-
 /* The directory above DIR where DIR is a `version-2`, else NULL. */
 static const char *above_version(const char *dir, apr_pool_t *pool)
 {
@@ -63,13 +54,13 @@ static apr_status_t refuse_unread(const zk_store_t *store, apr_pool_t *scratch, 
     const char *marker = apr_pstrcat(scratch, dir, "/initialize", NULL);
     const char *above = above_version(dir, scratch);
     const zk_data_file_t *files;
-    size_t count = 0;
+    size_t count = 0, in_place = 0;
     apr_finfo_t info;
     apr_status_t rv = zk_data_files_list(&files, &count, dir, "snapshot", scratch, note);
 
-    if (rv != APR_SUCCESS || count == 0 || has_files(store, "snapshot", scratch) ||
-        has_files(store, "log", scratch) ||
-        apr_stat(&info, marker, APR_FINFO_TYPE, scratch) == APR_SUCCESS)
+    if (count > 0)
+        (void)zk_store_count_files(store, &in_place, scratch, NULL);
+    if (count == 0 || in_place > 0 || apr_stat(&info, marker, APR_FINFO_TYPE, scratch) == APR_SUCCESS)
         return rv;
     return zk_note(note, ZK_E_CONFIG,
                    "the snapshot '%s' would not be read, because it is not in '%s'; %s '%s'. To "

@@ -229,17 +229,6 @@ static reach_t find_reach(const purge_t *purge, const char *dir, const zk_data_f
     return reach;
 }
 
-/* The index of the log that holds the record after the snapshot of ZXID, or ends before it. */
-static size_t log_after(const zk_data_file_t *logs, size_t count, int64_t zxid)
-{
-    size_t i, found = 0;
-
-    for (i = 0; i < count && logs[i].zxid <= zxid; i++)
-        if (i == 0 || logs[i].zxid != logs[i - 1].zxid)
-            found = i;
-    return found;
-}
-
 /* Remove the snapshots before zxid OLDEST, and the extra ones before RECENT; HELD as for remove_below. */
 static apr_status_t remove_snapshots(const purge_t *purge, const zk_data_file_t *snapshots,
                                      size_t count, reach_t reach, const char *dir, int64_t *held)
@@ -260,12 +249,12 @@ static apr_status_t remove_snapshots(const purge_t *purge, const zk_data_file_t 
 /* Cut the logs that only regular snapshots before the recent ones need. */
 static void cut_padding(const purge_t *purge, const zk_data_file_t *logs, size_t count, reach_t reach)
 {
-    size_t end = log_after(logs, count, reach.recent);
+    size_t end = zk_data_files_find_log(logs, count, reach.recent);
     apr_pool_t *scratch;
     size_t i;
 
     apr_pool_create_ex(&scratch, purge->scratch, zk_pool_abort, NULL);
-    for (i = log_after(logs, count, reach.oldest); i < end && !purge->for_show; i++) {
+    for (i = zk_data_files_find_log(logs, count, reach.oldest); i < end && !purge->for_show; i++) {
         if (logs[i].zxid > purge->kept_zxid)
             zk_extra_cut_padding(&logs[i], scratch);
         apr_pool_clear(scratch);
@@ -306,9 +295,9 @@ static apr_status_t run_purge(const purge_t *purge, const char *snapshot_dir, co
     }
     if (rv != APR_SUCCESS)
         return rv;
-    keep = purge->spares_logs ? 0 : log_after(logs, logs_count, reach.oldest);
-    if (purge->learner_zxid > 0 && log_after(logs, logs_count, purge->learner_zxid) < keep)
-        keep = log_after(logs, logs_count, purge->learner_zxid);
+    keep = purge->spares_logs ? 0 : zk_data_files_find_log(logs, logs_count, reach.oldest);
+    if (purge->learner_zxid > 0 && zk_data_files_find_log(logs, logs_count, purge->learner_zxid) < keep)
+        keep = zk_data_files_find_log(logs, logs_count, purge->learner_zxid);
     while (keep > 0 && logs[keep - 1].zxid >= oldest)
         keep--;
     rv = put_kept_aside(purge, logs, keep);
@@ -316,8 +305,8 @@ static apr_status_t run_purge(const purge_t *purge, const char *snapshot_dir, co
         rv = remove_snapshots(purge, snapshots, snapshots_count, reach, snapshot_dir, &held);
     if (rv != APR_SUCCESS && !(plat_status_is_in_use(rv) && held != INT64_MAX))
         return rv;
-    if (log_after(logs, logs_count, held) < keep)
-        keep = log_after(logs, logs_count, held);
+    if (zk_data_files_find_log(logs, logs_count, held) < keep)
+        keep = zk_data_files_find_log(logs, logs_count, held);
     of_logs = remove_below(purge, logs, logs_count, oldest, keep, log_dir, NULL);
     rv = of_logs != APR_SUCCESS ? of_logs : rv;
     if (rv == APR_SUCCESS)

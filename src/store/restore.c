@@ -32,15 +32,10 @@ apr_status_t zk_store_look_aside(const zk_store_t *store, zk_store_aside_t *asid
 {
     static const zk_store_sink_t nothing = {.baton = NULL};
     zk_store_t view = zk_store_view_damaged(store);
-    const zk_data_file_t *files;
-    size_t snapshots = 0;
-    size_t logs = 0;
-    apr_status_t rv = zk_store_files_list(&view, &files, &snapshots, "snapshot", scratch, note);
+    size_t count = 0;
+    apr_status_t rv = zk_store_count_files(&view, &count, scratch, note);
 
-    memset(aside, 0, sizeof(*aside));
-    if (rv == APR_SUCCESS)
-        rv = zk_store_files_list(&view, &files, &logs, "log", scratch, note);
-    aside->count = (int32_t)(snapshots + logs);
+    *aside = (zk_store_aside_t){.count = (int32_t)count};
     if (rv != APR_SUCCESS || aside->count == 0)
         return rv;
     rv = zk_store_rehearse(&view, &nothing, &aside->loaded, scratch, &aside->why);
@@ -154,25 +149,15 @@ apr_status_t zk_store_restore(zk_store_t *store, const zk_store_aside_t *aside, 
 
 /* ---- at a start ---- */
 
-/* Is the directory unchanged since data was put aside: no state of a leader, no transaction? */
-static apr_status_t is_untouched(const zk_store_t *store, bool *untouched, apr_pool_t *scratch,
-                                 zk_note_t *note)
+/* Is the directory unchanged since data was put aside?  The empty snapshot of a start is no state of a leader. */
+static apr_status_t is_untouched(const zk_store_t *store, bool *untouched, apr_pool_t *scratch, zk_note_t *note)
 {
-    const zk_data_file_t *files;
-    zk_data_file_t install = {.path = NULL};
-    size_t snapshots = 0;
-    size_t logs = 0;
+    size_t count = 0;
     apr_status_t rv = zk_store_marker_find(store, ZK_STORE_NO_VOTE, untouched, scratch, note);
 
     if (rv == APR_SUCCESS)
-        rv = zk_store_install_under_way(store, &install, scratch, note);
-    if (rv == APR_SUCCESS)
-        rv = zk_store_files_list(store, &files, &logs, "log", scratch, note);
-    if (rv == APR_SUCCESS)
-        rv = zk_store_files_list(store, &files, &snapshots, "snapshot", scratch, note);
-    if (rv == APR_SUCCESS && (install.path != NULL || logs > 0 || snapshots > 1 ||
-                              (snapshots == 1 && files[0].zxid != 0)))
-        *untouched = false;
+        rv = zk_store_count_files(store, &count, scratch, note);
+    *untouched &= count == 0 || (count == 1 && zk_data_files_newest(store->snapshot_dir, "snapshot", scratch) == 0);
     return rv;
 }
 
@@ -180,9 +165,7 @@ apr_status_t zk_store_take_back(zk_store_t *store, apr_pool_t *scratch, zk_note_
 {
     zk_store_t view = zk_store_view_damaged(store);
     zk_store_aside_t aside = {.count = 0};
-    const zk_data_file_t *files;
-    size_t snapshots = 0;
-    size_t logs = 0;
+    size_t count = 0;
     bool found = false;
     bool untouched = false;
     apr_status_t rv = zk_store_marker_find(store, ZK_STORE_RESTORING, &found, scratch, note);
@@ -190,10 +173,8 @@ apr_status_t zk_store_take_back(zk_store_t *store, apr_pool_t *scratch, zk_note_
     if (rv == APR_SUCCESS && found)
         rv = go_on(store, scratch, note);
     if (rv == APR_SUCCESS)
-        rv = zk_store_files_list(&view, &files, &snapshots, "snapshot", scratch, note);
-    if (rv == APR_SUCCESS)
-        rv = zk_store_files_list(&view, &files, &logs, "log", scratch, note);
-    if (rv != APR_SUCCESS || snapshots + logs == 0)
+        rv = zk_store_count_files(&view, &count, scratch, note);
+    if (rv != APR_SUCCESS || count == 0)
         return rv;
     rv = is_untouched(store, &untouched, scratch, note);
     if (rv == APR_SUCCESS && untouched)
@@ -207,7 +188,7 @@ apr_status_t zk_store_take_back(zk_store_t *store, apr_pool_t *scratch, zk_note_
     if (rv == APR_SUCCESS)
         zk_info("%d files are still there that were put aside as damaged: 'zktool restore-damaged "
                 "--dry-run %s %s' says whether they are whole; remove them when nobody needs them",
-                (int)(snapshots + logs), zk_store_word(store->options.data_dir, scratch),
+                (int)count, zk_store_word(store->options.data_dir, scratch),
                 zk_store_word(store->log_parent, scratch));
     return rv;
 }
