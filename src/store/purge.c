@@ -323,28 +323,13 @@ static int64_t not_archived(const char *snapshot_dir, apr_pool_t *scratch)
     return archived.state == ZK_MARKER_ABSENT ? INT64_MAX : archived.numbers[0];
 }
 
-apr_status_t zk_store_purge(const char *snapshot_dir, const char *log_dir, int retain_count,
+apr_status_t zk_store_purge(const char *snapshot_dir, const char *log_dir, int retain_count, bool is_dry_run,
                             void (*removed)(void *baton, const char *path, apr_time_t mtime),
                             void *baton, apr_pool_t *scratch, zk_note_t *note)
 {
     const purge_t purge = {.removed = removed,
                            .baton = baton,
-                           .kept_zxid = -1,
-                           .protected_zxid = not_archived(snapshot_dir, scratch),
-                           .scratch = scratch,
-                           .note = note};
-
-    return run_purge(&purge, snapshot_dir, log_dir, retain_count);
-}
-
-apr_status_t
-zk_store_purge_rehearse(const char *snapshot_dir, const char *log_dir, int retain_count,
-                        void (*removed)(void *baton, const char *path, apr_time_t mtime),
-                        void *baton, apr_pool_t *scratch, zk_note_t *note)
-{
-    const purge_t purge = {.removed = removed,
-                           .baton = baton,
-                           .for_show = true,
+                           .for_show = is_dry_run,
                            .kept_zxid = -1,
                            .protected_zxid = not_archived(snapshot_dir, scratch),
                            .scratch = scratch,

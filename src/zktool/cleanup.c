@@ -52,8 +52,8 @@ static int purge(zk_tool_t *tool, const zk_arguments_t *arguments, const char *c
         return zk_tool_refuse(tool, arguments, "'%s' can not be parsed to integer.", count_text);
     if (count < 3)
         return zk_tool_refuse(tool, arguments, "count should be greater than or equal to 3");
-    rv = (zk_arguments_has(arguments, "--dry-run") ? zk_store_purge_rehearse : zk_store_purge)(
-        data_dir_of(tool, dirs[1]), data_dir_of(tool, dirs[0]), (int)count, print_removed, tool, tool->pool, &note);
+    rv = zk_store_purge(data_dir_of(tool, dirs[1]), data_dir_of(tool, dirs[0]), (int)count,
+                        zk_arguments_has(arguments, "--dry-run"), print_removed, tool, tool->pool, &note);
     return rv == APR_SUCCESS ? ZK_TOOL_OK : zk_tool_report(tool, &note);
 }
 

@@ -218,7 +218,7 @@ static void a_purge_by_hand_spares_it_too(void)
     for (zxid = 1; zxid <= 6; zxid++)
         fixture_write_snapshot(fixture_store(), zxid * 0x10, 1, zxid * 0x10);
     CU_ASSERT_EQUAL(zk_store_archived_save(&archived, dir, zk_test_pool(), NULL), APR_SUCCESS);
-    CU_ASSERT_EQUAL(zk_store_purge(dir, dir, 3, NULL, NULL, zk_test_pool(), NULL), APR_SUCCESS);
+    CU_ASSERT_EQUAL(zk_store_purge(dir, dir, 3, false, NULL, NULL, zk_test_pool(), NULL), APR_SUCCESS);
     CU_ASSERT_STRING_EQUAL(fixture_log_names("snapshot"),
                            "snapshot.20 snapshot.30 snapshot.40 snapshot.50 snapshot.60");
 }

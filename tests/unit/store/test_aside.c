@@ -195,16 +195,16 @@ static void a_purge_removes_superseded_files_but_no_damaged_ones(void)
     fixture_write_snapshot(fixture_store(), 8, 1, 8);
     fixture_write_snapshot(fixture_store(), 9, 1, 9);
     removed_count = 0;
-    CU_ASSERT_EQUAL(zk_store_purge(dir, dir, 3, removed, NULL, zk_test_pool(), &result.note), APR_SUCCESS);
+    CU_ASSERT_EQUAL(zk_store_purge(dir, dir, 3, false, removed, NULL, zk_test_pool(), &result.note), APR_SUCCESS);
     CU_ASSERT_EQUAL(removed_count, 0); /* the snapshot that replaced them is still retained */
     fixture_write_snapshot(fixture_store(), 10, 1, 10);
     CU_ASSERT_EQUAL(
-        zk_store_purge_rehearse(dir, dir, 3, removed, NULL, zk_test_pool(), &result.note),
+        zk_store_purge(dir, dir, 3, true, removed, NULL, zk_test_pool(), &result.note),
         APR_SUCCESS);
     CU_ASSERT_EQUAL(removed_count, 5);
     CU_ASSERT_STRING_EQUAL(fixture_log_names("log-"),
                            "log-1.damaged log-1.superseded log-6.superseded");
-    CU_ASSERT_EQUAL(zk_store_purge(dir, dir, 3, removed, NULL, zk_test_pool(), &result.note),
+    CU_ASSERT_EQUAL(zk_store_purge(dir, dir, 3, false, removed, NULL, zk_test_pool(), &result.note),
                     APR_SUCCESS);
     CU_ASSERT_EQUAL(removed_count, 10);
     CU_ASSERT_STRING_EQUAL(fixture_log_names("log-"), "log-1.damaged");

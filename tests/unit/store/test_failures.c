@@ -48,7 +48,7 @@ static apr_status_t purge(void)
 {
     const char *dir = zk_store_log_dir(fixture_store());
 
-    return zk_store_purge(dir, dir, 3, NULL, NULL, zk_test_pool(), &note);
+    return zk_store_purge(dir, dir, 3, false, NULL, NULL, zk_test_pool(), &note);
 }
 
 static bool may_vote(void)

@@ -22,7 +22,7 @@ static apr_status_t purge(int retain_count, int *removed)
     const char *dir = zk_store_log_dir(fixture_store());
 
     *removed = 0;
-    return zk_store_purge(dir, dir, retain_count, count_removed, removed, zk_test_pool(), NULL);
+    return zk_store_purge(dir, dir, retain_count, false, count_removed, removed, zk_test_pool(), NULL);
 }
 
 /* Write the files of upstream's own example. */

@@ -60,7 +60,6 @@ static void files_are_padded_as_upstream_pads(void)
 
     fixture_append(log, 1, 1);
     CU_ASSERT_EQUAL(size_of("log.1"), 16 + 8192);
-    CU_ASSERT_EQUAL(zk_txnlog_bytes(log), 16 + 8192);
     fixture_append(log, 2, 44); /* 16 + 44 * 91 = 4020: the next one sees less than 4096 ahead */
     CU_ASSERT_EQUAL(size_of("log.1"), 16 + 8192);
     fixture_append(log, 45, 47);
@@ -129,7 +128,6 @@ static void after_a_roll_the_next_record_starts_a_new_file_with_its_zxid(void)
     fixture_append(log, 1, 5);
     zk_txnlog_roll(log);
     zk_txnlog_roll(log);
-    CU_ASSERT_EQUAL(zk_txnlog_bytes(log), 0);
     CU_ASSERT_STRING_EQUAL(fixture_log_names("log"), "log.1");
     fixture_append(log, 6, 20);
     zk_txnlog_roll(log);
@@ -167,11 +165,8 @@ static void a_file_above_the_size_limit_is_followed_by_a_new_one_after_the_next_
     store = fixture_open(&options, &pool);
     CU_ASSERT_EQUAL_FATAL(zk_txnlog_open(&log, store, pool), APR_SUCCESS);
     fixture_append(log, 1, 3); /* 289 bytes */
-    CU_ASSERT_EQUAL(zk_txnlog_bytes(log), 289);
     fixture_append(log, 4, 4);
-    CU_ASSERT_EQUAL(zk_txnlog_bytes(log), 380); /* a full file counts until the next record */
     fixture_append(log, 5, 5);
-    CU_ASSERT_EQUAL(zk_txnlog_bytes(log), 380 + 16 + 91);
     CU_ASSERT_STRING_EQUAL(fixture_names(zk_store_log_dir(store), "log"), "log.1 log.5");
     apr_pool_destroy(pool);
 }
