@@ -12,17 +12,12 @@
 
 /* The highest zxid that a server without a vote had: if the others have as much,
  * they need not wait for an operator. */
-static int64_t find_held(zk_server_t *server, int64_t last_zxid)
+static int64_t find_held(const zk_server_t *server, int64_t last_zxid, apr_pool_t *scratch)
 {
     zk_note_t note;
     int64_t held = 0;
-    apr_pool_t *scratch;
-    apr_status_t rv;
 
-    apr_pool_create_ex(&scratch, server->pool, zk_pool_abort, NULL);
-    rv = zk_store_held_zxid(server->store, &held, scratch, &note);
-    apr_pool_destroy(scratch);
-    if (rv == APR_SUCCESS)
+    if (zk_store_held_zxid(server->store, &held, scratch, &note) == APR_SUCCESS)
         return held > last_zxid ? held : last_zxid;
     zk_warn("How much data this server had is not known: %s", note.text);
     return ZK_HELD_UNKNOWN;
@@ -30,14 +25,13 @@ static int64_t find_held(zk_server_t *server, int64_t last_zxid)
 
 /* If the epochs cannot be right this server has no vote, because it may have acknowledged a leader's
  * epoch that is now lost; a server that is the only voter has acknowledged none to others. */
-apr_status_t zk_server_load_epochs(zk_server_t *server, int64_t last_zxid, zk_stored_state_t *stored, zk_note_t *note)
+apr_status_t zk_server_load_epochs(zk_server_t *server, int64_t last_zxid, zk_stored_state_t *stored,
+                                   apr_pool_t *scratch, zk_note_t *note)
 {
     zk_epochs_t epochs = {0};
     bool may_vote_before = true;
-    apr_pool_t *scratch;
     apr_status_t rv;
 
-    apr_pool_create_ex(&scratch, server->pool, zk_pool_abort, NULL);
     *stored = (zk_stored_state_t){.may_vote = true, .lacks_change = zk_past_logs_lack_change, .logs = server->store};
     stored->syncs_log = server->config->force_sync;
     zk_past_logs_load(server->store, server->replica, scratch);
@@ -56,7 +50,6 @@ apr_status_t zk_server_load_epochs(zk_server_t *server, int64_t last_zxid, zk_st
         zk_warn("This member has acknowledged writes as a standalone server: it follows only a leader that has them");
         stored->has_standalone_writes = true;
     }
-    apr_pool_destroy(scratch);
     if (rv != APR_SUCCESS)
         return rv;
     stored->accepted_epoch = epochs.accepted;
@@ -65,7 +58,7 @@ apr_status_t zk_server_load_epochs(zk_server_t *server, int64_t last_zxid, zk_st
     stored->may_vote = stored->may_vote && last_zxid >= 0;
     if (!stored->may_vote) {
         zk_warn("This server has no state that counts: it votes again once it has accepted the state of a leader");
-        stored->damaged_zxid = find_held(server, last_zxid);
+        stored->damaged_zxid = find_held(server, last_zxid, scratch);
     } else if (epochs.is_restored) {
         zk_info("This server has restored data: it counts until a member is found that the ensemble has served with");
     } else if (epochs.is_refused) {
@@ -74,24 +67,11 @@ apr_status_t zk_server_load_epochs(zk_server_t *server, int64_t last_zxid, zk_st
     return APR_SUCCESS;
 }
 
-apr_status_t zk_server_forget_epochs(zk_server_t *server, zk_note_t *note)
-{
-    apr_pool_t *scratch;
-    apr_status_t rv;
-
-    apr_pool_create_ex(&scratch, server->pool, zk_pool_abort, NULL);
-    rv = zk_epoch_forget(server->store, scratch, note);
-    apr_pool_destroy(scratch);
-    return rv;
-}
-
-void zk_server_record_standalone(zk_server_t *server, int64_t last_zxid)
+void zk_server_record_standalone(zk_server_t *server, int64_t last_zxid, apr_pool_t *scratch)
 {
     zk_note_t note = {""};
     bool may_vote;
-    apr_pool_t *scratch;
 
-    apr_pool_create_ex(&scratch, server->pool, zk_pool_abort, NULL);
     if (zk_standalone_run_begin(server->store, last_zxid, scratch, &note) != APR_SUCCESS)
         zk_warn("If this server returns to its ensemble, its standalone writes may be discarded: %s", note.text);
     if (zk_store_end_repair(server->store, last_zxid, scratch, &note) != APR_SUCCESS)
@@ -99,7 +79,6 @@ void zk_server_record_standalone(zk_server_t *server, int64_t last_zxid)
                 note.text);
     if (zk_store_may_vote(server->store, &may_vote, scratch, NULL) == APR_SUCCESS && !may_vote)
         zk_warn("This server runs standalone, but " ZK_STORE_NO_VOTE_HELP, zk_store_snapshot_dir(server->store));
-    apr_pool_destroy(scratch);
 }
 
 /* The replica asks only once, so this waits for a file in use.  A refused server has no role that the wait delays. */
