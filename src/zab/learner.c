@@ -403,54 +403,54 @@ static void up_to_date(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     zk_machine_append(zab, zab->history.tail, outputs);
 }
 
+/* Take a proposal or a commit.  False for any other packet. */
+static bool take_txn_packet(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_outputs_t *outputs)
+{
+    const bool is_inform = packet->type == ZK_PACKET_INFORM || packet->type == ZK_PACKET_INFORM_AND_ACTIVATE;
+
+    if (zab->is_serving && is_inform != (zab->state == ZK_SERVER_OBSERVING))
+        return false;
+    if (is_inform)
+        zk_observer_inform(zab, packet, outputs);
+    else if (packet->type == ZK_PACKET_PROPOSAL)
+        zk_learner_take(zab, packet->zxid, packet->data, outputs);
+    else if (packet->type == ZK_PACKET_COMMIT || packet->type == ZK_PACKET_COMMIT_AND_ACTIVATE)
+        commit(zab, packet, outputs);
+    else
+        return false;
+    if (packet->type == ZK_PACKET_COMMIT_AND_ACTIVATE)
+        zk_reconfig_follow(zab, packet->zxid, packet->data, outputs);
+    return true;
+}
+
+/* A PING or SYNC of a leader that serves already is ignored until this server serves. */
 static void sync_packet(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_outputs_t *outputs)
 {
     ZK_ASSERT(zab->phase == ZK_ZAB_SYNCHRONIZATION && !zab->is_serving);
-    switch (packet->type) {
-    case ZK_PACKET_PROPOSAL:
-        zk_learner_take(zab, packet->zxid, packet->data, outputs);
-        break;
-    case ZK_PACKET_COMMIT:
-        commit(zab, packet, outputs);
-        break;
-    case ZK_PACKET_COMMIT_AND_ACTIVATE:
-        commit(zab, packet, outputs);
-        zk_reconfig_follow(zab, packet->zxid, packet->data, outputs);
-        break;
-    case ZK_PACKET_INFORM:
-    case ZK_PACKET_INFORM_AND_ACTIVATE:
-        zk_observer_inform(zab, packet, outputs);
-        break;
-    case ZK_PACKET_NEWLEADER:
+    if (packet->type == ZK_PACKET_NEWLEADER)
         new_leader(zab, packet, outputs);
-        break;
-    case ZK_PACKET_UPTODATE:
+    else if (packet->type == ZK_PACKET_UPTODATE)
         up_to_date(zab, outputs);
-        break;
-    default: /* a PING or SYNC of a leader that serves already: ignored until this server serves */
-        break;
-    }
+    else
+        (void)take_txn_packet(zab, packet, outputs);
     if (zab->learner.stage == ZK_LEARNER_SYNCING && zab->phase != ZK_ZAB_LEAVING)
         zk_machine_append(zab, zab->history.committed, outputs);
 }
 
 /* ---- broadcast ---- */
 
-static void follower_packet(zk_zab_t *zab, const zk_quorum_packet_t *packet,
-                            zk_zab_outputs_t *outputs)
+static void broadcast_packet(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_outputs_t *outputs)
 {
-    ZK_ASSERT(zab->state == ZK_SERVER_FOLLOWING && zab->phase == ZK_ZAB_BROADCAST && zab->is_serving);
+    const size_t tail = zab->history.tail;
+
+    ZK_ASSERT(zab->phase == ZK_ZAB_BROADCAST && zab->is_serving);
     switch (packet->type) {
-    case ZK_PACKET_PROPOSAL:
-        if (zk_learner_take(zab, packet->zxid, packet->data, outputs))
-            zk_machine_append(zab, zab->history.tail, outputs);
+    case ZK_PACKET_HANDOVER_ASK:
+    case ZK_PACKET_HANDOVER:
+        zk_handover_packet(zab, packet, outputs);
         break;
-    case ZK_PACKET_COMMIT:
-        commit(zab, packet, outputs);
-        break;
-    case ZK_PACKET_COMMIT_AND_ACTIVATE:
-        commit(zab, packet, outputs);
-        zk_reconfig_follow(zab, packet->zxid, packet->data, outputs);
+    case ZK_PACKET_PREFERENCE:
+        zk_preference_respond(zab, packet, outputs);
         break;
     case ZK_PACKET_PING:
     case ZK_PACKET_REVALIDATE:
@@ -462,7 +462,10 @@ static void follower_packet(zk_zab_t *zab, const zk_quorum_packet_t *packet,
         zk_machine_upward(0, 0, packet, outputs);
         break;
     default:
-        zk_warn("Unknown packet type %d from the leader", packet->type);
+        if (!take_txn_packet(zab, packet, outputs))
+            zk_warn("Unknown packet type %d from the leader", packet->type);
+        else if (zab->history.tail != tail && zab->phase != ZK_ZAB_LEAVING)
+            zk_machine_append(zab, zab->history.tail, outputs);
         break;
     }
 }
@@ -513,14 +516,7 @@ static void handle(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_outpu
         sync_packet(zab, packet, outputs);
         break;
     case ZK_LEARNER_SERVING:
-        if (packet->type == ZK_PACKET_HANDOVER_ASK || packet->type == ZK_PACKET_HANDOVER)
-            zk_handover_packet(zab, packet, outputs);
-        else if (packet->type == ZK_PACKET_PREFERENCE)
-            zk_preference_respond(zab, packet, outputs);
-        else if (zab->state == ZK_SERVER_OBSERVING)
-            zk_observer_packet(zab, packet, outputs);
-        else
-            follower_packet(zab, packet, outputs);
+        broadcast_packet(zab, packet, outputs);
         break;
     case ZK_LEARNER_CONNECTING:
     case ZK_LEARNER_SAVING_ACCEPTED:

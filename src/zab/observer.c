@@ -68,28 +68,3 @@ void zk_observer_inform(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_
     if (packet->type == ZK_PACKET_INFORM_AND_ACTIVATE)
         zk_reconfig_follow(zab, packet->zxid, packet->data, outputs);
 }
-
-void zk_observer_packet(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_zab_outputs_t *outputs)
-{
-    ZK_ASSERT(zab->state == ZK_SERVER_OBSERVING && zab->phase == ZK_ZAB_BROADCAST && zab->is_serving);
-    switch (packet->type) {
-    case ZK_PACKET_INFORM:
-    case ZK_PACKET_INFORM_AND_ACTIVATE:
-        zk_observer_inform(zab, packet, outputs);
-        if (zab->phase != ZK_ZAB_LEAVING)
-            zk_machine_append(zab, zab->history.tail, outputs);
-        break;
-    case ZK_PACKET_PING:
-    case ZK_PACKET_REVALIDATE:
-    case ZK_PACKET_MAINTENANCE:
-    case ZK_PACKET_QUESTION:
-    case ZK_PACKET_ANSWER:
-    case ZK_PACKET_KEEPER:
-    case ZK_PACKET_SYNC:
-        zk_machine_upward(0, 0, packet, outputs);
-        break;
-    default:
-        zk_warn("Ignoring packet of type %d, which is not for observers", packet->type);
-        break;
-    }
-}
