@@ -4,7 +4,7 @@
 
 #include "store/datadir.h"
 
-/* Copy the log at PATH into TO, and sync it. */
+/* Copy the log at PATH into TO, and sync and close that. */
 apr_status_t zk_log_copy_whole(const zk_store_t *store, const char *path, apr_file_t *to, apr_pool_t *scratch);
 
 /* Log how many transactions the superseded log at PATH has. */
