@@ -109,7 +109,8 @@ void zk_lacking_log(const zk_voters_t *voters, const bool *heard, const zk_lacki
     else if (ahead.used > 0)
         zk_error(
             "No leader can be elected: %s.  The best data of the other members ends at 0x%" PRIx64
-            ".  Stop all members, and run 'zktool recover' with the data directories of all of them, because one may "
+            ".  If a volume is missing, mount it and restart that member.  Otherwise stop all members, and run "
+            "'zktool recover' with the data directories of all of them, because one may "
             "have the records that another has lost (see \"Restore after lost disks\" in the manual).  Only to give up "
             "the later writes, empty version-2 of server %s (in dataDir and dataLogDir) and start it again",
             why.bytes, (uint64_t)zxid, ahead.bytes);

@@ -140,16 +140,16 @@ def test_servers_that_cannot_save_a_list_find_it_in_their_data(ours):
     ensemble.start(leader=3).wait_for_list()
     for member in ensemble:
         wait_until_saved(member)
-    ensemble.kill_all()
-    for member in ensemble:
-        for name in 'tmp', 'next':  # unlike a mode, a directory also stops root
-            Path(f'{member.config_path}.dynamic.{name}', 'obstacle').mkdir(parents=True)
-    ensemble.start()
+    before = [Path(member.config_path).read_text() for member in ensemble]
     for sid in 3, 2:
         ensemble.change(leaving=[sid])
         ensemble[sid].stop()
     steps.create(ensemble.settle()[1], '/after')
     ensemble[1].stop()
+    for member, text in zip(ensemble, before):  # a read-only mode would not stop root
+        Path(member.config_path).write_text(text)
+        Path(member.config_path + '.dynamic.next').unlink(missing_ok=True)
+        Path(member.config_path + '.dynamic.tmp', 'obstacle').mkdir(parents=True)
     offset = ensemble[2].log_size()
     steps.launch(ensemble, 2, 3)
     wait_for(lambda: ensemble[2].role() or 'Notification time out: 1600' in ensemble[2].log_since(offset), 'the election')

@@ -117,7 +117,7 @@ def follow(operator, machine):
         raise Finding(f'{machine} exits without advice: {output[-600:]}')
     if 'Refusal: ' in machine.srvr():
         return 'different histories' if _choose_history(operator, machine) else None
-    if "Stop all members, and run 'zktool recover'" in machine.log_since(operator.read_up_to[machine]):
+    if "stop all members, and run 'zktool recover'" in machine.log_since(operator.read_up_to[machine]):
         _recover_from_all(operator)
         return 'damaged majority'
     if all('If all members log this' in other.output().rpartition('Getting a')[2] for other in operator.machines):

@@ -55,6 +55,9 @@ class _Drawing:
     def lose_disk(self, ids):
         return [self.down(ids[0]), f'empty {ids[0]} both {self.removal()}', *self.maybe('write'), f'start {ids[0]}']
 
+    def lose_logs(self, ids):
+        return [self.down(ids[0]), f'empty {ids[0]} log {self.removal()}', f'start {ids[0]}']
+
     def clone_member(self, ids):
         source = self.pick(*self.all)
         return [self.down(ids[0]), f'save {source}', f'restore {ids[0]} {source}', *self.maybe('write'), f'start {ids[0]}']
@@ -87,8 +90,8 @@ class _Drawing:
     def lack_directory(self, ids):
         return [self.down(ids), f'hide {ids} {self.pick("data", "log")}', f'start {ids}', *self.maybe('write')]
 
-    def lose_directory(self, ids):
-        return [self.down(ids[0]), f'empty {ids[0]} {self.pick("data", "log")} {self.removal()}', f'start {ids[0]}']
+    def lose_snapshots(self, ids):
+        return [self.down(ids[0]), f'empty {ids[0]} data {self.removal()}', f'start {ids[0]}']
 
     def write_alone(self, ids):
         return [self.down(ids[0]), f'alone {ids[0]}', self.pick('read', 'write'), self.down(ids[0]), *self.maybe('write')]
@@ -96,9 +99,10 @@ class _Drawing:
     def covered_round(self):
         is_ensemble = len(self.all) > 1
         tiers = {1: [self.crash, self.back_up, self.clean_running, self.clean_running, self.rename_running,
-                     self.change_disk, *[self.lose_disk, self.clone_member] * is_ensemble],
+                     self.change_disk, *[self.lose_disk, self.clone_member] * is_ensemble,
+                     *[self.lose_logs] * (is_ensemble and self.is_split)],
                  2: [self.accident, self.accident, *[self.lack_directory] * self.is_split,
-                     *[self.write_alone] * is_ensemble, *[self.lose_directory] * (is_ensemble and self.is_split)]}
+                     *[self.write_alone] * is_ensemble, *[self.lose_snapshots] * (is_ensemble and self.is_split)]}
         tier = self.pick(1, 1, 2)
         return [f'tier{tier}', *self.pick(*tiers[tier])(self.some()), 'settle']
 
