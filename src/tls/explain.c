@@ -107,8 +107,8 @@ static void explain_plain(zk_tls_side_t *side)
 
 static void explain_end(zk_tls_side_t *side)
 {
-    if (side->is_accepted && BIO_number_read(SSL_get_rbio(side->ssl)) == 0)
-        return; /* a probe that only connects */
+    if (side->is_accepted && BIO_number_read(SSL_get_rbio(side->ssl)) < SSL3_RT_HEADER_LENGTH)
+        return; /* a probe that only connects, or tries a four-letter word */
     if (side->is_accepted)
         zk_tls_explain(side, "the client has ended the connection during the TLS handshake; it may "
                              "not trust our certificate");

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <apr_strings.h>
 
+#include "base/value.h"
 #include "client/requests.h"
 #include "zkserver/credential.h"
 
@@ -84,12 +85,31 @@ static apr_status_t open_as_required(zk_verbs_t *verbs, zk_remote_list_t *remote
     return open_with_credential(remote, plan->credential, note);
 }
 
+/* Do the settings of INSTANCE, which should be those of all members, reject a client without a login? */
+static bool expects_login(const zk_instance_t *instance)
+{
+    const char *enabled = zk_instance_value(instance, "enforce.auth.enabled");
+    const char *schemes = zk_instance_value(instance, "enforce.auth.schemes");
+
+    return enabled != NULL && zk_value_same_word(enabled, "true") && schemes != NULL && strstr(schemes, "x509") == NULL;
+}
+
 apr_status_t zk_join_open(zk_verbs_t *verbs, zk_remote_list_t *remote, const zk_instance_t *instance,
                           zk_join_plan_t *plan, zk_note_t *note)
 {
+    apr_status_t rv;
+
     zk_join_tell_waiting(verbs, remote);
-    /* The first attempt tells whether a login is required. */
-    return zk_join_log_in(verbs, remote, instance, plan, zk_remote_list_open(remote, note), note);
+    /* An attempt without a login tells whether one is required, but the server logs its failure as an error. */
+    if (!expects_login(instance))
+        return zk_join_log_in(verbs, remote, instance, plan, zk_remote_list_open(remote, note), note);
+    remote->requires_login = true;
+    rv = zk_note(note, ZK_E_CONFIG, "%s serves only clients that log in", remote->connect);
+    rv = zk_join_log_in(verbs, remote, instance, plan, rv, note);
+    if (rv == ZK_E_UNSUPPORTED && remote->client == NULL && plan->connection.user == NULL &&
+        zk_remote_list_open(remote, &(zk_note_t){""}) == APR_SUCCESS)
+        return APR_SUCCESS; /* there was no login to try, and the others do not require one yet */
+    return rv;
 }
 
 apr_status_t zk_join_log_in(zk_verbs_t *verbs, zk_remote_list_t *remote, const zk_instance_t *instance,

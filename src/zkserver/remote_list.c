@@ -283,7 +283,8 @@ apr_status_t zk_remote_list_open(zk_remote_list_t *remote, zk_note_t *note)
 
 void zk_remote_list_close(zk_remote_list_t *remote)
 {
-    zk_client_close(remote->client);
+    if (remote->client != NULL)
+        zk_client_close(remote->client);
 }
 
 void zk_remote_list_wait(zk_remote_list_t *remote, int64_t ms)

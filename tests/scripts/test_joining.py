@@ -355,6 +355,15 @@ def test_join_gives_its_credential_where_one_is_required(one, two):
     two.leave()
 
 
+def test_a_join_with_the_same_settings_leaves_no_error_in_the_log_of_the_leader(one, two, folder):
+    for place in one, two:
+        place.write('enforce.auth.enabled=true\nenforce.auth.schemes=digest\n')
+    one.join('--first', ZOO_LOG_DIR=folder)
+    two.join(one.address)
+    log = ''.join(file.read_text() for file in Path(folder).glob('*.out'))
+    assert 'LEADING' in log and ' ERROR ' not in log
+
+
 def test_join_names_each_setting_that_differs_before_the_start(one, two):
     def warnings():
         lines = two.join(one.address, '--no-start').stderr.replace(one.address, 'ONE').splitlines()

@@ -206,6 +206,17 @@ def test_the_shell_of_java_gets_no_session(serve, stores, own, shown, cause):
     assert secure.server.mntr()['global_sessions'] == '0'
 
 
+def test_a_four_letter_word_is_not_logged_as_distrust(secure):
+    with connect(secure) as connection:
+        connection.sendall(b'srvr')
+        connection.shutdown(socket.SHUT_WR)
+        while connection.recv(100):
+            pass
+    secure.assert_refuses('foreign')
+    secure.wait_for_log('Unsuccessful handshake')
+    assert 'may not trust' not in secure.server.log()
+
+
 def test_a_certificate_may_have_to_be_for_the_address_of_its_client(serve):
     secure = serve({'ssl.clientHostnameVerification': 'true'})
     assert secure.accepts('server')
