@@ -11,9 +11,9 @@ bool zk_store_is_first_zxid(int64_t zxid)
     return zxid == 1 || zxid == INT64_C(0x100000001);
 }
 
-static bool is_epoch_start(int64_t zxid)
+bool zk_store_is_epoch_start(int64_t zxid)
 {
-    return (zxid & INT64_C(0xffffffff)) == 0;
+    return (uint32_t)zxid == 0;
 }
 
 static apr_status_t refuse_change(void *baton, zk_str_t path, zk_str_t data, int64_t acl_id,
@@ -33,7 +33,7 @@ static bool is_beginning(const zk_data_file_t *snapshot, apr_pool_t *scratch)
     static const zk_store_sink_t sink = {.node = refuse_change};
     zk_snapshot_info_t info;
 
-    return is_epoch_start(snapshot->zxid) &&
+    return zk_store_is_epoch_start(snapshot->zxid) &&
            zk_snapshot_read(snapshot->path, INT32_MAX, &sink, &info, scratch, NULL) == APR_SUCCESS;
 }
 
@@ -72,7 +72,7 @@ static bool is_place(const zk_log_link_t *link, const zk_snapshot_list_t *snapsh
         return true;
     if (link->after == 0)
         return zk_store_is_first_zxid(link->zxid);
-    return link->seen >= 0 && is_epoch_start(link->after); /* of an epoch without records */
+    return link->seen >= 0 && zk_store_is_epoch_start(link->after); /* of an epoch without records */
 }
 
 /* May the log that has ended have records above AFTER that were not reached? */

@@ -45,6 +45,7 @@ static inline bool zk_log_may_follow(int64_t before, int64_t zxid)
 
 /* Is ZXID that of the very first transaction: 1, or in an ensemble counter 1 of epoch 1? */
 bool zk_store_is_first_zxid(int64_t zxid);
+bool zk_store_is_epoch_start(int64_t zxid);
 
 /* Is nothing missing or undone between the two zxids of LINK? */
 bool zk_log_leads_on(const zk_log_link_t *link, const zk_snapshot_list_t *snapshots,

@@ -39,35 +39,26 @@ static const char *path_of(const zk_store_t *store, apr_pool_t *pool)
     return apr_pstrcat(pool, store->snapshot_dir, "/" ZK_STORE_KEEP_NAME, NULL);
 }
 
-static apr_status_t add_files(stock_t *stock, const char *dir, const char *kind, int64_t zxid_max,
-                              apr_pool_t *scratch, zk_note_t *note)
-{
-    const zk_data_file_t *files;
-    size_t count;
-    size_t i;
-    apr_status_t rv = zk_data_files_list(&files, &count, dir, kind, scratch, note);
-
-    for (i = 0; rv == APR_SUCCESS && i < count && files[i].zxid <= zxid_max; i++) {
-        stock->files++;
-        stock->bytes += files[i].bytes;
-        if (files[i].zxid > stock->zxid)
-            stock->zxid = files[i].zxid;
-        if (apr_time_as_msec(files[i].mtime) > stock->newest_ms)
-            stock->newest_ms = apr_time_as_msec(files[i].mtime);
-    }
-    return rv;
-}
-
 /* Summarise the data files up to ZXID_MAX. */
 static apr_status_t take_stock(const zk_store_t *store, int64_t zxid_max, stock_t *stock,
                                apr_pool_t *scratch, zk_note_t *note)
 {
-    apr_status_t rv;
+    const zk_data_file_t *files;
+    size_t count;
+    apr_status_t rv = APR_SUCCESS;
 
     *stock = (stock_t){.zxid = -1};
-    rv = add_files(stock, store->snapshot_dir, "snapshot", zxid_max, scratch, note);
-    if (rv == APR_SUCCESS)
-        rv = add_files(stock, store->log_dir, "log", zxid_max, scratch, note);
+    for (int is_log = 0; rv == APR_SUCCESS && is_log < 2; is_log++) {
+        rv = zk_store_files_list(store, &files, &count, is_log ? "log" : "snapshot", scratch, note);
+        for (size_t i = 0; i < count && files[i].zxid <= zxid_max; i++) {
+            stock->files++;
+            stock->bytes += files[i].bytes;
+            if (files[i].zxid > stock->zxid)
+                stock->zxid = files[i].zxid;
+            if (apr_time_as_msec(files[i].mtime) > stock->newest_ms)
+                stock->newest_ms = apr_time_as_msec(files[i].mtime);
+        }
+    }
     return rv;
 }
 

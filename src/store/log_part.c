@@ -26,12 +26,6 @@ typedef struct log_file_part {
     void *baton;
 } log_file_part_t;
 
-/* Is AFTER the beginning of an epoch, before its first record? */
-static bool is_epoch_start(int64_t after)
-{
-    return (after & INT64_C(0xffffffff)) == 0;
-}
-
 /* Is it certain that the history has nothing between the two records of LINK?  ZooKeeper continues a log after a
  * leader's snapshot, which leaves a gap.  A purge may have removed that snapshot, unless an older one remains. */
 static bool is_epoch_end(const zk_log_link_t *link, const zk_snapshot_list_t *snapshots, apr_pool_t *scratch)
@@ -55,13 +49,13 @@ static bool take(log_file_part_t *part, const zk_txnlog_item_t *item, apr_pool_t
     part->seen = item->zxid;
     part->end.path = NULL;
     if (item->zxid <= part->after) {
-        part->anchored = item->zxid == part->after || is_epoch_start(part->after);
+        part->anchored = item->zxid == part->after || zk_store_is_epoch_start(part->after);
         return true;
     }
     if (part->epoch_end != NULL && before > 0 && before <= part->after && item->zxid > part->after + 1 &&
         is_epoch_end(&(zk_log_link_t){before, before, item->zxid, link.named, link.end}, &part->snapshots, scratch))
         *part->epoch_end = before;
-    part->anchored = part->anchored || is_epoch_start(part->after) || item->zxid == part->after + 1;
+    part->anchored = part->anchored || zk_store_is_epoch_start(part->after) || item->zxid == part->after + 1;
     if (!part->anchored || !zk_log_leads_on(&link, &part->snapshots, scratch))
         return false;
     part->ended = !part->record(part->baton, item->zxid, item->payload);
@@ -83,7 +77,7 @@ static apr_status_t read_file(zk_store_t *store, log_file_part_t *part, const zk
         return rv;
     if (store->part_marks != NULL && part->seen < 0)
         part->seen = zk_log_marks_skip(store->part_marks, reader, file->zxid, part->after);
-    part->anchored |= part->seen >= 0 && (part->seen == part->after || is_epoch_start(part->after));
+    part->anchored |= part->seen >= 0 && (part->seen == part->after || zk_store_is_epoch_start(part->after));
     while (*usable && !part->ended) {
         rv = zk_txnlog_next(reader, &item, note);
         if (rv != APR_SUCCESS || item.find == ZK_TXNLOG_END || item.find == ZK_TXNLOG_PARTIAL) {

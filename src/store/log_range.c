@@ -80,18 +80,6 @@ static apr_status_t read_file(range_part_t *part, const zk_data_file_t *file, ap
     return rv;
 }
 
-/* The file in which after_zxid, or the record after it, is or would be. */
-static size_t find_first(const zk_data_file_t *files, size_t count, int64_t after_zxid)
-{
-    size_t first = 0;
-    size_t i;
-
-    for (i = 0; i < count; i++)
-        if (files[i].zxid <= after_zxid + 1)
-            first = i;
-    return first;
-}
-
 apr_status_t zk_store_read_range(const zk_store_t *store, const zk_log_range_t *range,
                                  zk_log_marks_t *marks, int64_t *oldest_zxid, apr_pool_t *scratch,
                                  zk_note_t *note)
@@ -105,7 +93,7 @@ apr_status_t zk_store_read_range(const zk_store_t *store, const zk_log_range_t *
     *oldest_zxid = -1;
     if (rv != APR_SUCCESS)
         return rv;
-    for (i = find_first(files, count, range->after_zxid); i < count && !part.ended; i++) {
+    for (i = zk_data_files_find_log(files, count, range->after_zxid + 1); i < count && !part.ended; i++) {
         rv = read_file(&part, &files[i], scratch, note);
         if (rv != APR_SUCCESS && part.passed == 0 && i + 1 == count)
             return rv;

@@ -43,16 +43,6 @@ static bool is_there(const char *dir, const char *name, apr_pool_t *scratch)
     return zk_file_find(apr_pstrcat(scratch, dir, "/", name, NULL), scratch, NULL) == APR_SUCCESS;
 }
 
-/* Find where the last server kept its logs: "." in the snapshot directory, NULL if it did not record that. */
-static apr_status_t find_last_log_dir(const char **last, const zk_store_t *store, apr_pool_t *scratch, zk_note_t *note)
-{
-    zk_marker_t owner;
-    apr_status_t rv = zk_marker_read(&owner, store->snapshot_dir, ZK_STORE_OWNER_NAME, scratch, note);
-
-    *last = owner.texts[0];
-    return rv;
-}
-
 static bool may_have_logs(const char *dir, apr_pool_t *scratch)
 {
     const zk_data_file_t *files;
@@ -63,11 +53,10 @@ static bool may_have_logs(const char *dir, apr_pool_t *scratch)
 
 const char *zk_lost_logs_last_dir(const char *snapshot_dir, apr_pool_t *pool)
 {
-    const zk_store_t store = {.snapshot_dir = snapshot_dir};
-    const char *last;
+    zk_marker_t owner;
 
-    (void)find_last_log_dir(&last, &store, pool, NULL);
-    return last;
+    (void)zk_marker_read(&owner, snapshot_dir, ZK_STORE_OWNER_NAME, pool, NULL);
+    return owner.texts[0];
 }
 
 const char *zk_lost_logs_moved_dir(const char *snapshot_dir, const char *log_dir, apr_pool_t *pool)
@@ -208,6 +197,7 @@ apr_status_t zk_store_find_lost_logs(zk_store_t *store, apr_pool_t *scratch, zk_
     size_t snapshots = 0, logs_count = 0;
     const char *last, *moved;
     bool has_lock, is_renamed;
+    zk_marker_t owner;
     apr_status_t rv =
         zk_data_files_list(&files, &snapshots, store->snapshot_dir, "snapshot", scratch, note);
 
@@ -244,7 +234,8 @@ apr_status_t zk_store_find_lost_logs(zk_store_t *store, apr_pool_t *scratch, zk_
             warn_of_foreign(store, files[snapshots - 1].zxid);
         return APR_SUCCESS;
     }
-    rv = find_last_log_dir(&last, store, scratch, note);
+    rv = zk_marker_read(&owner, store->snapshot_dir, ZK_STORE_OWNER_NAME, scratch, note);
+    last = owner.texts[0];
     if (rv == APR_SUCCESS && !are_elsewhere(store, last, scratch))
         return APR_SUCCESS;
     store->lacks_logs = are_given_up(store, scratch);

@@ -24,6 +24,7 @@
 #include "base/file_in_use.h"
 #include "base/log.h"
 #include "base/plat.h"
+#include "base/plat_identity.h"
 #include "checksum/checksum.h"
 #include "store/continuity.h"
 #include "store/log_copy.h"
@@ -275,23 +276,16 @@ static bool is_all_zero(const char *path, apr_pool_t *scratch)
 {
     char *block = apr_palloc(scratch, 65536);
     apr_file_t *file;
-    bool zero = true;
+    apr_size_t got = 65536;
+    apr_status_t rv;
 
     if (zk_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, scratch) != APR_SUCCESS)
         return false;
-    while (zero) {
-        apr_size_t got = 65536;
-        apr_size_t i;
-        apr_status_t rv = apr_file_read(file, block, &got);
-
-        if (APR_STATUS_IS_EOF(rv))
-            break;
-        zero = rv == APR_SUCCESS;
-        for (i = 0; zero && i < got; i++)
-            zero = block[i] == 0;
-    }
+    while ((rv = apr_file_read(file, block, &got)) == APR_SUCCESS && block[0] == 0 &&
+           memcmp(block, block + 1, got - 1) == 0)
+        got = 65536;
     apr_file_close(file);
-    return zero;
+    return APR_STATUS_IS_EOF(rv);
 }
 
 /* A crash can leave the newest file without a header; no write in it was ever acknowledged. */
@@ -350,13 +344,11 @@ static apr_status_t replay_file(zk_replay_t *replay, const zk_data_file_t *file,
     return rv;
 }
 
-/* Read SIZE bytes of FILE that end at offset END. */
-static bool read_before(apr_file_t *file, int64_t end, uint8_t *block, size_t size)
+/* Read the END_BYTES of FILE that end at offset END, if it has more. */
+static bool read_before(apr_file_t *file, int64_t end, uint8_t *block)
 {
-    apr_off_t offset = (apr_off_t)(end - (int64_t)size);
-
-    return apr_file_seek(file, APR_SET, &offset) == APR_SUCCESS &&
-           apr_file_read_full(file, block, size, NULL) == APR_SUCCESS;
+    return end > (int64_t)END_BYTES &&
+           plat_file_read_at(file, block, END_BYTES, end - (int64_t)END_BYTES) == APR_SUCCESS;
 }
 
 /* The zxid of the record that ends where the SIZE bytes at BLOCK end; -1: there is none. */
@@ -384,13 +376,12 @@ static int64_t last_zxid_of(const char *path, int64_t bytes, apr_pool_t *scratch
     apr_file_t *file;
 
     if (zk_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, scratch) == APR_SUCCESS) {
-        while (used == 0 && bytes > (int64_t)END_BYTES &&
-               read_before(file, bytes, block, END_BYTES)) {
+        while (used == 0 && read_before(file, bytes, block)) {
             for (used = END_BYTES; used > 0 && block[used - 1] == 0;)
                 used--;
             bytes -= (int64_t)(END_BYTES - used);
         }
-        if (used > 0 && bytes > (int64_t)END_BYTES && read_before(file, bytes, block, END_BYTES))
+        if (used > 0 && read_before(file, bytes, block))
             zxid = zxid_at_end(block, END_BYTES);
         apr_file_close(file);
     }
