@@ -1,17 +1,18 @@
-"""cluster.py -- runs Kubernetes' own API server and its controller of StatefulSets, and helm and kubectl against them.
+"""cluster.py -- runs Kubernetes' own API server and its controllers, and helm and kubectl against them.
 
 All of it is in network namespaces without a route to anywhere else, with a kubeconfig and an environment of its own.
 """
 
 import http.client
 import json
+import os
 import ssl
 from pathlib import Path
 
 from applications.fetching import programs_from_conda_forge
 from harness import certificates, cleanup, options
 from harness.network import HUB, Hosts, address
-from harness.processes import run, spawn
+from harness.processes import need, run, spawn
 from harness.waiting import PATIENCE, wait_for
 
 CHART = options.ROOT + '/installer/helm/paddock'
@@ -24,6 +25,13 @@ START_SECONDS = 5 * PATIENCE
 def find_programs():
     return programs_from_conda_forge('kubernetes', 'kubernetes-server=1.34', 'kubernetes-client=1.34',
                                      'kubernetes-helm=4', 'etcd')
+
+
+def find_helm():
+    """The Helm that unix/setup-debian.sh has fetched, for the tests that need no cluster."""
+    helm = (os.environ.get('XDG_CACHE_HOME') or os.path.expanduser('~/.cache')) + '/paddock/helm/bin/helm'
+    need(helm)
+    return helm
 
 
 class Cluster:
@@ -72,7 +80,8 @@ class Cluster:
         self._spawn('kube-controller-manager', '--kubeconfig=kubeconfig', '--secure-port=0', '--leader-elect=false',
                     '--root-ca-file=' + self.authority.path('ca.pem'),
                     '--controllers=statefulset-controller,root-ca-certificate-publisher-controller,'
-                    'disruption-controller')
+                    'disruption-controller,cronjob-controller,job-controller,serviceaccount-controller,'
+                    'garbage-collector-controller')
 
     def request(self, method, path, body=None):
         """The status and the body of the answer to the administrator."""

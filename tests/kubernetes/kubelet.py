@@ -2,7 +2,8 @@
 
 Commands, variables, volumes, probes and hooks are those of each pod's specification. In place of the image there is a
 read-only root with the programs of the build and the machine's libraries. Every pod gets a new address. Its name leads
-there late, and until then to the address of the pod before it.
+there late, and until then to the address of the pod before it. rclone's image is emulated by a static rclone and a
+CA bundle, at the paths that they have in that image.
 """
 
 import base64
@@ -16,6 +17,7 @@ import threading
 import time
 from pathlib import Path
 
+from archive.s3 import NEW_RCLONE
 from harness import cleanup, processes
 from harness.waiting import PATIENCE, let_pass
 from kubernetes.cluster import API, API_NAME
@@ -38,8 +40,9 @@ class Container:
     def __init__(self, pod, spec):
         self.pod, self.spec = pod, spec
         self.log_path = pod.kubelet.home / ('%s.%s.log' % (pod.name, spec['name']))
-        self.env = {'PATH': PROGRAMS}
-        for variable in spec['env']:
+        self.is_rclone = '/rclone/rclone:' in spec['image']
+        self.env = {'PATH': '/usr/local/bin:/usr/bin' if self.is_rclone else PROGRAMS}
+        for variable in spec.get('env', ()):
             self.env[variable['name']] = self._value(variable)
         self.start()
 
@@ -54,7 +57,7 @@ class Container:
     def wrap(self, command):
         """The words that run COMMAND with the root, volumes, user and variables of this container."""
         kubelet, security = self.pod.kubelet, self.pod.spec['securityContext']
-        mounts = [*kubelet.image]
+        mounts = [*kubelet.image, *(kubelet.rclone_image if self.is_rclone else ())]
         for mount in self.spec['volumeMounts']:
             (kubelet.root / mount['mountPath'][1:]).mkdir(parents=True, exist_ok=True)
             mounts += ['ro' if mount.get('readOnly') else 'rw', self.pod.volumes[mount['name']], mount['mountPath']]
@@ -176,10 +179,26 @@ class Pod(threading.Thread):
     def _drop_address(self):
         processes.run(*self.prefix, 'ip', 'address', 'flush', 'dev', 'eth0')
 
-    def _live(self):
+    def _prepare(self):
         self.fill_volumes()
         self._drop_address()
         processes.run(*self.prefix, 'ip', 'address', 'add', self.address + '/24', 'dev', 'eth0')
+
+    def _complete(self, spec):
+        """Runs a container once, and returns its exit code. It is killed if the pod is deleted or lost."""
+        container = Container(self, spec)
+        while container.process.poll() is None and not self.is_deleted and not self.is_lost:
+            let_pass(PAUSE)
+        container.kill()
+        return container.process.returncode
+
+    def _live(self):
+        self._prepare()
+        for spec in self.spec.get('initContainers', ()):
+            while (code := self._complete(spec)) != 0:
+                if self.is_deleted or self.is_lost:
+                    return
+                self.report('%s has ended with %d' % (spec['name'], code))
         for spec in self.spec['containers']:
             self.containers.append(Container(self, spec))
         named_at = time.monotonic() + NAME_DELAY
@@ -207,6 +226,9 @@ class Pod(threading.Thread):
         for container in self.containers:
             container.kill()
         self._drop_address()
+        self._finish()
+
+    def _finish(self):
         self.cluster.request('DELETE', self.path,
                              {'gracePeriodSeconds': 0, 'preconditions': {'uid': self.metadata['uid']}})
 
@@ -219,20 +241,39 @@ class Pod(threading.Thread):
         return processes.run(*self.containers[0].wrap(command), merged=True, **arguments).stdout
 
 
+class JobPod(Pod):
+    """The pod of a Job. Its containers run once, and it stays in the API with its result."""
+
+    phase = 'Failed'
+
+    def _live(self):
+        self._prepare()
+        self._set_ready(False)
+        if all(self._complete(spec) == 0 for spec in (*self.spec.get('initContainers', ()), *self.spec['containers'])):
+            self.phase = 'Succeeded'
+
+    def _finish(self):
+        self.cluster.request('PATCH', self.path + '/status', {'status': {'phase': self.phase}})
+        if self.is_deleted:
+            super()._finish()
+
+
 class Kubelet(threading.Thread):
     """Plays the pods of NAMESPACE until the end of the test.
 
-    pods     by name, those that run
+    pods     by name, the servers' pods that run
+    jobs     the same for the pods of Jobs
     held     names of pods that are not started
     faults   containers that have ended by themselves, and hooks that have failed
     hooks    (pod, output) of each preStop
+    bundle   the Path of the CA bundle in rclone's image
     """
 
     def __init__(self, cluster, namespace, build):
         super().__init__(daemon=True)
         self.cluster, self.namespace, self.path = cluster, namespace, '/api/v1/namespaces/' + namespace
         self.home = Path(cleanup.folder())
-        self.pods, self.held, self.faults, self.hooks = {}, set(), [], []
+        self.pods, self.jobs, self.held, self.faults, self.hooks = {}, {}, set(), [], []
         self.names, self.lock, self.halt = {API_NAME: API}, threading.Lock(), threading.Event()
         self._make_root(build)
         cleanup.at_end(self._end)
@@ -240,7 +281,7 @@ class Kubelet(threading.Thread):
 
     def _make_root(self, build):
         self.root = self.home / 'root'
-        for name in ('etc', 'proc', 'dev', PROGRAMS[1:]):
+        for name in ('etc/ssl/certs', 'proc', 'dev', PROGRAMS[1:]):
             (self.root / name).mkdir(parents=True)
         self.image = ['ro', build.bin, PROGRAMS]
         for name in ('usr', 'lib', 'lib64'):
@@ -252,6 +293,10 @@ class Kubelet(threading.Thread):
         for name in ('/dev/null', '/dev/urandom'):
             (self.root / name[1:]).touch()
             self.image += ['rw', name, name]
+        self.bundle = self.home / 'certs/ca-certificates.crt'
+        self.bundle.parent.mkdir()
+        self.bundle.touch()
+        self.rclone_image = ['ro', Path(NEW_RCLONE).parent, '/usr/local/bin', 'ro', self.bundle.parent, '/etc/ssl/certs']
         (self.root / 'etc/nsswitch.conf').write_text('hosts: files\n')
         self._write_hosts()
 
@@ -269,6 +314,12 @@ class Kubelet(threading.Thread):
             self.names['%s.%s.%s.svc.cluster.local' % (pod.name, pod.spec['subdomain'], self.namespace)] = pod.address
             self._write_hosts()
 
+    def unpublish(self, name):
+        """Makes the DNS lookup of a pod fail."""
+        with self.lock:
+            self.names = {host: address for host, address in self.names.items() if not host.startswith(name + '.')}
+            self._write_hosts()
+
     def volume_of(self, claim):
         """The folder of a claim; a new claim of the same name has another one."""
         return self.home / self.cluster.ask('GET', self.path + '/persistentvolumeclaims/' + claim)['metadata']['uid']
@@ -279,21 +330,30 @@ class Kubelet(threading.Thread):
 
     def _begin(self, item):
         name = item['metadata']['name']
+        free = set(self.cluster.hosts.numbers) - {each.host for each in self._running().values()}
         self.cluster.ask('GET', self.path + '/configmaps/kube-root-ca.crt')
         self.cluster.ask('POST', '%s/pods/%s/binding' % (self.path, name),
                          {'metadata': {'name': name}, 'target': {'name': 'node'}})
-        pod = Pod(self, item, min(set(self.cluster.hosts.numbers) - {each.host for each in self.pods.values()}))
+        is_job = item['spec']['restartPolicy'] == 'Never'
+        pod = (JobPod if is_job else Pod)(self, item, min(free))
         pod.start()
-        self.pods = {**self.pods, name: pod}
+        if is_job:
+            self.jobs = {**self.jobs, name: pod}
+        else:
+            self.pods = {**self.pods, name: pod}
+
+    def _running(self):
+        return {**self.pods, **self.jobs}
 
     def run(self):
         while not self.halt.wait(PAUSE):
             self.pods = {name: pod for name, pod in self.pods.items() if pod.is_alive()}
+            self.jobs = {name: pod for name, pod in self.jobs.items() if pod.is_alive()}
             for item in self.cluster.ask('GET', self.path + '/pods')['items']:
                 name, is_deleted = item['metadata']['name'], 'deletionTimestamp' in item['metadata']
-                if name in self.pods:
-                    if is_deleted and item['metadata']['uid'] == self.pods[name].metadata['uid']:
-                        self.pods[name].is_deleted = True
+                if pod := self._running().get(name):
+                    if is_deleted and item['metadata']['uid'] == pod.metadata['uid']:
+                        pod.is_deleted = True
                 elif name not in self.held and 'nodeName' not in item['spec']:
                     with contextlib.suppress(LookupError):
                         self._begin(item)
@@ -301,7 +361,7 @@ class Kubelet(threading.Thread):
     def _end(self):
         self.halt.set()
         self.join(PATIENCE)
-        for pod in self.pods.values():
+        for pod in self._running().values():
             pod.lose()
-        for pod in self.pods.values():
+        for pod in self._running().values():
             pod.join(2 * PATIENCE)

@@ -9,10 +9,11 @@ import re
 import select
 import socket
 import socketserver
+import ssl
 import threading
 from pathlib import Path
 
-from harness import cleanup, kazoo_client
+from harness import certificates, cleanup, kazoo_client
 from harness.load import Load
 from harness.waiting import PATIENCE, wait_for, wait_for_value
 from kubernetes.cluster import CHART
@@ -110,6 +111,14 @@ class Release:
     def wait_for_log(self, ordinal, text, container='server', offset=0):
         self.until(lambda: text in self.log(ordinal, container)[offset:], text)
 
+    def uninstall(self):
+        """Deletes the release with the servers' volumes, and returns when its pods are gone."""
+        self.kubectl('scale', 'statefulset', SET, '--replicas=0')
+        self.settle(0)
+        self.cluster.run('helm', 'uninstall', 'zk', '-n', self.namespace)
+        self.kubectl('delete', 'pvc', '-l', 'app.kubernetes.io/instance=zk')
+        self.until(lambda: not self.cluster.ask('GET', self.kubelet.path + '/pods')['items'], 'the deletion of all pods')
+
     def take_hooks(self):
         """The output of each preStop since the last call, by ordinal."""
         hooks, self.kubelet.hooks = self.kubelet.hooks, []
@@ -136,3 +145,28 @@ class Release:
             load.check({path: (answer.get(), None) for path, answer in answers.items()}, sessions_kept=True)
         print(load.describe())
         assert self.kubelet.faults == []
+
+
+class Secret:
+    """The secret zk-tls of a release, and kazoo's options for a client with a certificate of the same authority."""
+
+    def __init__(self, release):
+        self.release, self.authority = release, certificates.Authority(cleanup.folder())
+        self.authority.issue('client', '/CN=client')
+        self.options = {'use_ssl': True, 'ca': self.authority.path('ca.pem'), 'verify_certs': False,
+                        'certfile': self.authority.path('client.pem'), 'keyfile': self.authority.path('client.pem')}
+        self.issue('first')
+
+    def issue(self, name):
+        path = self.authority.path
+        self.authority.issue(name, '/CN=' + name, 'DNS:%s,DNS:*.%s-headless.%s.svc.cluster.local' % (
+            self.release.service, SET, self.release.namespace))
+        self.release.put_secret('zk-tls', {'tls.key': path(name + '.key'), 'tls.crt': path(name + '.crt'),
+                                           'ca.crt': path('ca.pem')})
+
+    def shown_by(self, pod, port):
+        context = ssl.create_default_context(cafile=self.authority.path('ca.pem'))
+        context.load_cert_chain(self.authority.path('client.pem'))
+        with context.wrap_socket(socket.create_connection((pod.address, port)),
+                                 server_hostname=self.release.service) as link:
+            return link.getpeercert()['subject'][0][0][1]

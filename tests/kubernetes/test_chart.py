@@ -3,8 +3,6 @@
 import json
 import re
 import shutil
-import socket
-import ssl
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -12,12 +10,12 @@ import pytest
 import yaml
 
 from applications.curator_client import Curator, tls_options
-from harness import certificates, cleanup, web
+from harness import web
 from harness.network import is_listening
 from harness.server import role_at
 from harness.waiting import let_pass, wait_for, wait_for_value
 from kubernetes.cluster import CHART, Cluster
-from kubernetes.release import SET, Release
+from kubernetes.release import SET, Release, Secret
 
 pytestmark = [pytest.mark.long, pytest.mark.root, pytest.mark.timeout(3600)]
 FOUNDS = 'this server founds the ensemble'
@@ -29,6 +27,10 @@ EVERYTHING = {
     'superuser': {'existingSecret': 'mine'}, 'tls': {'secret': 'zk-tls', 'plainClients': True, 'servers': 'connect'},
     'persistence': {'storageClass': 'fast'}, 'service': {'type': 'NodePort', 'annotations': {'a': 'b'}},
     'serviceMonitor': {'enabled': True, 'labels': {'release': 'prometheus'}},
+    'backup': {'enabled': True, 'remote': 'store:backups/zk', 'keepFor': '30d', 'podLabels': {'a': 'b'},
+               'podAnnotations': {'a': 'b'}, 'env': [{'name': 'A', 'value': 'b'}],
+               'volumes': [{'name': 'a', 'emptyDir': {}}], 'volumeMounts': [{'name': 'a', 'mountPath': '/a'}]},
+    'rclone': {'secret': 'zk-rclone'},
     'affinity': {'nodeAffinity': {}}, 'nodeSelector': {'a': 'b'}, 'tolerations': [{'operator': 'Exists'}],
     'priorityClassName': 'high', 'podAnnotations': {'a': 'b'}, 'podLabels': {'a': 'b'},
     'env': [{'name': 'A', 'value': 'b'}], 'volumes': [{'name': 'a', 'emptyDir': {}}],
@@ -248,31 +250,6 @@ def test_without_the_api_a_new_pod_is_not_ready(release):
 
 
 # ---- TLS
-
-
-class Secret:
-    """The secret zk-tls of a release, and kazoo's options for a client with a certificate of the same authority."""
-
-    def __init__(self, release):
-        self.release, self.authority = release, certificates.Authority(cleanup.folder())
-        self.authority.issue('client', '/CN=client')
-        self.options = {'use_ssl': True, 'ca': self.authority.path('ca.pem'), 'verify_certs': False,
-                        'certfile': self.authority.path('client.pem'), 'keyfile': self.authority.path('client.pem')}
-        self.issue('first')
-
-    def issue(self, name):
-        path = self.authority.path
-        self.authority.issue(name, '/CN=' + name, 'DNS:%s,DNS:*.%s-headless.%s.svc.cluster.local' % (
-            self.release.service, SET, self.release.namespace))
-        self.release.put_secret('zk-tls', {'tls.key': path(name + '.key'), 'tls.crt': path(name + '.crt'),
-                                           'ca.crt': path('ca.pem')})
-
-    def shown_by(self, pod, port):
-        context = ssl.create_default_context(cafile=self.authority.path('ca.pem'))
-        context.load_cert_chain(self.authority.path('client.pem'))
-        with context.wrap_socket(socket.create_connection((pod.address, port)),
-                                 server_hostname=self.release.service) as link:
-            return link.getpeercert()['subject'][0][0][1]
 
 
 def test_with_tls_and_required_logins_pods_join_and_leave_and_take_a_new_certificate(release):

@@ -40,6 +40,32 @@ serviceMonitor:
   interval: 30s
   labels: {}
 
+backup:
+  enabled: false
+  # Set one of these: REMOTE:PATH with a remote from rclone.secret, or a PersistentVolumeClaim.
+  remote: ""
+  existingClaim: ""
+  schedule: "0 3 * * *"  # in UTC
+  # A backup is kept if either value keeps it. With 0 and "", all backups are kept.
+  keep: 14
+  keepFor: ""  # such as 12h, 30d or 4w
+  backoffLimit: 3
+  activeDeadlineSeconds: 3600
+  resources:
+    requests: {cpu: 100m, memory: 128Mi}
+    limits: {memory: 256Mi}
+  podAnnotations: {}
+  podLabels: {}
+  # Variables and volumes for the job, such as HTTPS_PROXY, or CLIENT_JVMFLAGS and a JAAS file.
+  env: []
+  volumes: []
+  volumeMounts: []
+
+rclone:
+  # A secret with rclone.conf, and with ca.crt if the store has a private CA.
+  secret: ""
+  image: docker.io/rclone/rclone:1.73.3
+
 resources:
   requests: {cpu: 100m, memory: 512Mi}
   limits: {memory: 512Mi}

@@ -119,14 +119,23 @@ portUnification={{ ne .servers "require" }}
 {{- end }}
 {{- end -}}
 
-{{/* What both containers have. */}}
-{{- define "paddock.container" -}}
+{{- define "paddock.image" -}}
 image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
 imagePullPolicy: {{ .Values.image.pullPolicy }}
+{{- end -}}
+
+{{/* With podSecurityContext, this meets the restricted Pod Security Standard. */}}
+{{- define "paddock.containerSecurity" -}}
 securityContext:
   readOnlyRootFilesystem: true
   allowPrivilegeEscalation: false
   capabilities: {drop: [ALL]}
+{{- end -}}
+
+{{/* What both containers have. */}}
+{{- define "paddock.container" -}}
+{{ include "paddock.image" . }}
+{{ include "paddock.containerSecurity" . }}
 env:
   - name: POD_NAME
     valueFrom:
