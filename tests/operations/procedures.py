@@ -215,6 +215,9 @@ EXCEPTIONS = {
     'reset-datalogdir': Protection(
         'The only copy of the data is damaged', 'the writes since the last snapshot, if the log volumes are only mounted late',
         'transaction logs are missing|zktool recover'),
+    'reset-running': Protection(
+        'The leader provably has another history', 'the last copy of the data, on a member that restarted before the others stopped',
+        'began without the data of this member|hold different transactions'),
     'clone-without-logs': Protection(
         'A standalone server lacks one of its two directories', 'the writes since the last snapshot',
         'transaction logs are missing'),

@@ -15,6 +15,7 @@ SAMPLE = {
     'larger-disks': 2, 'new-machine-highest': 1, 'restore-copies-in-turn': 0, 'restore-without-observer': 0, 'restore-one-copy': 3,
     'restore-one-member': 1, 'reset-version-2': 2, 'power-cut': 3, 'clone': 1, 'clone-after-reconfig': 0,
     'clone-to-new-machines': 2, 'clone-datadir-and-logs': 1, 'renew-server-only': 0, 'client-port-zero': 0,
+    'standalone-two-of-three': 0, 'crash-while-growing': 0, 'log-disk': 0,
 }
 
 
