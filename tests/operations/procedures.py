@@ -209,6 +209,9 @@ EXCEPTIONS = {
     'disk-while-down': Protection(
         'No majority has data, and a member is down', 'writes that only the lost disk and the absent member had',
         'has no vote.*Start the members that are away'),
+    'sole-two-of-three': Protection(
+        'No majority has data, and a member is down', 'writes of the absent member, if the empty one has only lost its disk',
+        'has no vote.*Start the members that are away'),
     'restore-beside-observer': Protection(
         'The leader lacks a write that this running member has seen committed', 'the last copy of the writes since the backup',
         'lacks writes that this member has seen committed'),
