@@ -204,11 +204,38 @@ static zk_net_foreign_t foreign_protocol(uint32_t word)
     return ZK_NET_FOREIGN_UNKNOWN;
 }
 
-static void refuse_frame(zk_net_t *net, zk_conn_t *conn, int32_t length)
+void zk_net_set_oversized(zk_net_t *net, void (*oversized)(void *baton, uint64_t client, int32_t length, zk_str_t head))
+{
+    net->oversized = oversized;
+}
+
+/* The number of bytes that the callback `oversized` should get of a rejected frame of LENGTH; 0: it is not called. */
+static size_t head_bytes(const zk_net_t *net, const zk_conn_t *conn, int32_t length)
+{
+    if (net->oversized == NULL || length <= 0 || conn->timers == &net->sessionless)
+        return 0;
+    return length < ZK_NET_HEAD_BYTES ? (size_t)length : ZK_NET_HEAD_BYTES;
+}
+
+/* Some clients, such as ZooKeeper's C client, send the length of a frame by itself.  Returns true, and starts the
+ * timeout, if the SIZE bytes of a rejected frame of LENGTH lack a part of its head. */
+static bool await_head(zk_net_t *net, zk_conn_t *conn, int32_t length, size_t size)
+{
+    if (size >= ZK_FRAME_PREFIX_BYTES + head_bytes(net, conn, length))
+        return false;
+    if (conn->timers != &net->awaiting_head)
+        zk_conn_set_timer(conn, &net->awaiting_head, net->now_ms + ZK_NET_HEAD_MS);
+    return true;
+}
+
+/* Close CONN because of the length of the frame that starts with the SIZE bytes at DATA. */
+static void refuse_frame(zk_net_t *net, zk_conn_t *conn, uint8_t *data, size_t size)
 {
     static const char *const hints[] = {[ZK_NET_FOREIGN_UNKNOWN] = "",
                                         [ZK_NET_FOREIGN_TLS] = ": the client speaks TLS, and this port does not",
                                         [ZK_NET_FOREIGN_HTTP] = ": the client speaks HTTP, and this port does not"};
+    int32_t length = (int32_t)zk_get_u32(data);
+    size_t wanted = head_bytes(net, conn, length), received = size - ZK_FRAME_PREFIX_BYTES;
     zk_net_foreign_t protocol = foreign_protocol((uint32_t)length);
     zk_log_limit_t *limit = conn->timers == &net->sessionless ? &net->length_log_limits[protocol] : NULL;
     char text[ZK_NET_ADDRESS_BYTES];
@@ -218,7 +245,18 @@ static void refuse_frame(zk_net_t *net, zk_conn_t *conn, int32_t length)
                    "Len error. A message from /%s:%u with advertised length of %d is either a malformed message or too "
                    "large to process (length is greater than jute.maxbuffer=%d)%s", text, conn->port, (int)length,
                    (int)net->options.frame_bytes_max, hints[protocol]);
-    zk_conn_drop(net, conn, ZK_NET_GONE_BAD_FRAME);
+    if (wanted > 0)
+        net->oversized(net->handlers.baton, zk_conn_number(conn), length,
+                       request_of(conn, data + ZK_FRAME_PREFIX_BYTES, received < wanted ? received : wanted));
+    if (conn->state == ZK_CONN_OPEN) /* the callback may have closed it */
+        zk_conn_drop(net, conn, ZK_NET_GONE_BAD_FRAME);
+}
+
+void zk_conn_head_timed_out(zk_net_t *net, zk_conn_t *conn)
+{
+    zk_conn_set_timer(conn, NULL, 0);
+    if (conn->state == ZK_CONN_OPEN)
+        refuse_frame(net, conn, zk_buffer_bytes(&conn->in), zk_buffer_size(&conn->in));
 }
 
 /* Is the frame that starts with the SIZE bytes at DATA a multiRead, or too incomplete to tell? */
@@ -299,7 +337,9 @@ static size_t deliver(zk_net_t *net, zk_conn_t *conn, uint8_t *data, size_t size
             break;
         }
         if (found == ZK_FRAME_REFUSED) {
-            refuse_frame(net, conn, frame.length);
+            if (await_head(net, conn, frame.length, size - used))
+                break;
+            refuse_frame(net, conn, data + used, size - used);
             return size;
         }
         if (turn.frames++ % ZK_NET_AHEAD_FRAMES == 0)

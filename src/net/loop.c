@@ -224,7 +224,7 @@ void zk_net_flush(zk_net_t *net)
 /* Run the timers that are due; returns ms until the next one, -1: there is none. */
 static int64_t run_timers(zk_net_t *net)
 {
-    const zk_conn_timers_t *lists[] = {&net->sessionless, &net->lingering, &net->closing};
+    const zk_conn_timers_t *lists[] = {&net->sessionless, &net->awaiting_head, &net->lingering, &net->closing};
     int64_t overflow_ms = zk_overflow_expire(net), wait_ms;
     zk_conn_t *conn;
 
@@ -232,6 +232,8 @@ static int64_t run_timers(zk_net_t *net)
         net->sessionless_expired++;
         zk_conn_drop(net, conn, ZK_NET_GONE_IDLE);
     }
+    while ((conn = net->awaiting_head.first) != NULL && conn->deadline_ms <= net->now_ms)
+        zk_conn_head_timed_out(net, conn);
     while ((conn = net->lingering.first) != NULL && conn->deadline_ms <= net->now_ms)
         zk_conn_end_linger(net, conn);
     while ((conn = net->closing.first) != NULL && conn->deadline_ms <= net->now_ms) {

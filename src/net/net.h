@@ -157,6 +157,11 @@ void zk_net_set_woke(zk_net_t *net, void (*woke)(void *baton));
  * true, a word or frames may follow.  Every other connection that begins with a permit is closed. */
 void zk_net_set_permit(zk_net_t *net, bool (*verify)(void *baton, uint64_t client, const uint8_t *token));
 
+/* Call OVERSIZED(baton of the handlers) before a connection is closed for a frame of LENGTH bytes, unless that is its
+ * first frame.  HEAD is a limited beginning of the frame, which may be empty, and is valid during the call. */
+void zk_net_set_oversized(zk_net_t *net,
+                          void (*oversized)(void *baton, uint64_t client, int32_t length, zk_str_t head));
+
 /* ---- handshakes of ports with a layer ---- */
 
 typedef struct zk_net_handshakes {

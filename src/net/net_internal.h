@@ -58,6 +58,8 @@
 #define ZK_NET_LINGER_MS 2000      /* timeout after our last byte */
 #define ZK_NET_LINGER_BYTES_MAX ((int64_t)1024 * 1024) /* input drained meanwhile */
 #define ZK_NET_CLOSE_STALL_MS 5000 /* timeout while closing, when the peer reads nothing */
+#define ZK_NET_HEAD_BYTES 512      /* of an oversized frame, for zk_net_set_oversized */
+#define ZK_NET_HEAD_MS 100         /* timeout for those bytes */
 #define ZK_NET_OUTPUT_HARD_MAX ((size_t)1 << 30) /* output that ends the connection */
 
 /* Bytes that one pass reads, answers and writes; then the other connections wait for the next pass.
@@ -260,6 +262,7 @@ struct zk_net {
     zk_net_list_t ready_heavy; /* those whose last turn was heavy */
     zk_net_list_t gone;        /* `gone` is to be called */
     zk_conn_timers_t sessionless;
+    zk_conn_timers_t awaiting_head; /* their input begins with the length of an oversized frame */
     zk_conn_timers_t lingering;
     zk_conn_timers_t closing;
 
@@ -286,6 +289,7 @@ struct zk_net {
     void (*woke)(void *baton);
     void (*proved)(void *baton, uint64_t client, const zk_proof_facts_t *facts);
     bool (*verify_permit)(void *baton, uint64_t client, const uint8_t *token);
+    void (*oversized)(void *baton, uint64_t client, int32_t length, zk_str_t head);
     zk_net_handshakes_t handshakes;
     bool refuses_handshakes;
     int64_t handshake_log_ms;    /* how far the lines about failed ones have used up their time */
@@ -381,6 +385,8 @@ bool zk_conn_comes_from_here(apr_socket_t *accepted, const zk_net_address_t *add
 void zk_conn_event(zk_net_t *net, zk_conn_t *conn, apr_int16_t events);
 /* Deliver frames that wait in CONN's own buffer. */
 void zk_conn_deliver_waiting(zk_net_t *net, zk_conn_t *conn);
+/* Close CONN, whose timer in `awaiting_head` is due. */
+void zk_conn_head_timed_out(zk_net_t *net, zk_conn_t *conn);
 
 /* ---- handshakes.c ---- */
 /* Close the connection whose handshake has taken longest, if that is too long; returns whether there was one. */

@@ -40,6 +40,7 @@
 #include "replica/roles.h"
 #include "replica/sessions.h"
 #include "replica/shedding.h"
+#include "replica/stuck_clients.h"
 #include "replica/syncs.h"
 #include "replica/throttle_connections.h"
 #include "replica/traffic.h"
@@ -353,6 +354,7 @@ void zk_handshake_connect(zk_replica_t *replica, zk_replica_client_t *client, zk
     if (request.last_zxid_seen > zk_role_reached_zxid(replica)) {
         /* it has seen a higher zxid than ours: it must connect to another server */
         zk_log_message_ahead(replica, client, &request);
+        zk_stuck_clients_ahead(replica, client, &request);
         zk_replica_client_finish(replica, client);
         return;
     }

@@ -29,6 +29,7 @@
 #include "replica/replica_internal.h"
 #include "replica/reply.h"
 #include "replica/reply_parts.h"
+#include "replica/stuck_clients.h"
 #include "replica/throttle.h"
 #include "replica/traffic.h"
 #include "replica/watches.h"
@@ -558,6 +559,17 @@ static void answered(zk_long_read_t *read)
         zk_action_add(replica, ZK_ACTION_CLOSE, client->handle);
 }
 
+/* A client may disconnect as soon as it has read the length, so this cannot wait until everything is sent. */
+static void note_size(const zk_long_read_t *read)
+{
+    zk_str_t body = zk_str_n((const char *)read->body, read->body_bytes);
+    int64_t bytes = read->reply.bytes - ZK_FRAME_PREFIX_BYTES;
+
+    if (!sets_watches(read) && bytes > read->replica->large_response_bytes)
+        zk_stuck_clients_large_response(read->replica, read->client, read->type, zk_traffic_path_in(read->type, body),
+                                        bytes);
+}
+
 static void send_on(zk_long_read_t *read)
 {
     zk_replica_t *replica = read->replica;
@@ -567,6 +579,7 @@ static void send_on(zk_long_read_t *read)
 
     if (!read->has_begun_to_send) {
         read->has_begun_to_send = true;
+        note_size(read);
         zk_action_count_packet(replica, read->client);
         if (reply->bytes > (int64_t)SENT_PER_STEP && !read->client->is_muted)
             zk_action_add(replica, ZK_ACTION_SEND_LONG, read->client->handle)->size = reply->bytes;

@@ -13,6 +13,8 @@
 #include "replica/long_reads.h"
 #include "replica/replica_internal.h"
 #include "replica/reply.h"
+#include "replica/stuck_clients.h"
+#include "replica/traffic.h"
 #include "replica/watches.h"
 #include "tree/kept_list.h"
 #include "tree/sorted.h"
@@ -789,5 +791,9 @@ bool zk_replica_read_answer(zk_replica_t *replica, zk_replica_client_t *client,
     }
     if (read.is_long)
         zk_long_reads_begin(&read, type, body);
+    else if (replica->stats.response_last_bytes > replica->large_response_bytes)
+        zk_stuck_clients_large_response(
+            replica, client, type, zk_traffic_path_in(type, zk_str_n((const char *)body.at, zk_reader_left(&body))),
+            replica->stats.response_last_bytes);
     return !read.is_long;
 }

@@ -86,6 +86,8 @@ struct zk_replica {
     int32_t suspended_clients;     /* lease.c */
     int64_t settled_ms;            /* lease.c: the confirmation with which they were last compared */
 
+    int64_t large_response_bytes; /* stuck_clients.c: it is told of every longer response */
+
     size_t held_output_bytes; /* hold.c, lease.c: in the outboxes of all clients */
 
     struct zk_replica_clients *clients;
@@ -108,6 +110,7 @@ struct zk_replica {
     struct zk_keeper *keeper;
     struct zk_surveys *surveys;
     struct zk_traffic *traffic;
+    struct zk_stuck_clients *stuck_clients;
     /* members of an ensemble */
     struct zk_hold *hold;
     struct zk_syncs *syncs;

@@ -11,6 +11,7 @@
 #include "replica/replica_internal.h"
 #include "replica/reply_order.h"
 #include "replica/stats.h"
+#include "replica/stuck_clients.h"
 #include "replica/traffic.h"
 #include "wire/codec.h"
 #include "wire/frame.h"
@@ -280,6 +281,7 @@ void zk_reply_multi(zk_replica_t *replica, zk_request_t *request, int64_t zxid,
     zk_buffer_t *bytes = &replica->actions->bytes;
     size_t mark = zk_reply_begin(replica, request->xid, zxid, ZK_CODE_OK);
     int32_t code = ZK_CODE_OK;
+    int64_t length;
 
     if (request->type == ZK_OP_MULTI) {
         for (int32_t i = 0, done = 0; i < count; i++) {
@@ -291,6 +293,9 @@ void zk_reply_multi(zk_replica_t *replica, zk_request_t *request, int64_t zxid,
     } else {
         put_result(bytes, zk_opcode(request->type), &results[0]);
     }
+    length = (int64_t)(zk_buffer_size(bytes) - mark) - ZK_FRAME_PREFIX_BYTES;
+    if (length > replica->large_response_bytes)
+        zk_stuck_clients_large_response(replica, request->client, request->type, zk_traffic_path_of(request), length);
     zk_traffic_count_write(replica, request, mark, code, NULL);
     end_reply(replica, request, mark);
     zk_reply_count_executed(replica, request->client, request->type, request->xid, zxid, request->received);

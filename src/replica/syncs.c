@@ -17,6 +17,7 @@
  * here.  It receives txns only when they are committed; one that the session proposed elsewhere and
  * that comes later could be taken for the answer to a request of the same number here (clients may
  * restart their numbers).  Any learner does so before it invites a client to authenticate (handshake.c).
+ * Any member uses a sync to find out whether a rejected client is ahead of the leader (stuck_clients.c).
  *
  * Facts: upstream Leader.processSync, LearnerSyncRequest.java,
  * Learner/FollowerZooKeeperServer.sync.
@@ -30,6 +31,7 @@
 #include "replica/learner_requests.h"
 #include "replica/replica_internal.h"
 #include "replica/reply_order.h"
+#include "replica/stuck_clients.h"
 #include "replica/zab_events.h"
 
 enum { FIRST_SYNCS = 64 };
@@ -40,6 +42,7 @@ typedef struct sync {
     uint64_t renews;       /* with `is_own`: the client that renews a session */
     bool is_own;
     bool is_for_hold;
+    bool is_for_stuck_client;
     int64_t zxid;   /* what must be applied first; learner: once `is_confirmed` */
     int64_t ticket; /* leader: the result of zk_zab_confirm */
     bool is_confirmed;
@@ -111,10 +114,8 @@ static int64_t confirm(zk_replica_t *replica)
     return syncs->requested_ticket;
 }
 
-static void push_for_leader(zk_replica_t *replica, zk_request_t *request, uint64_t link)
+static void push_for_leader(zk_replica_t *replica, sync_t sync)
 {
-    sync_t sync = {.request = request, .link = link};
-
     sync.zxid = zk_zab_last_logged(replica->zab);
     sync.ticket = confirm(replica);
     push(replica, &sync);
@@ -133,7 +134,7 @@ void zk_syncs_ask(zk_replica_t *replica, zk_replica_client_t *client, int32_t xi
     request->frame = zk_malloc((size_t)request->frame_bytes + 1);
     memcpy(request->frame, reader->at, (size_t)request->frame_bytes);
     if (replica->role == ZK_ROLE_LEADER) {
-        push_for_leader(replica, request, 0);
+        push_for_leader(replica, sync);
         return;
     }
     push(replica, &sync);
@@ -158,9 +159,19 @@ void zk_syncs_ask_for_hold(zk_replica_t *replica, zk_replica_client_t *client)
     ask_own(replica, client, &(sync_t){.is_for_hold = true});
 }
 
+void zk_syncs_ask_for_stuck_client(zk_replica_t *replica, zk_replica_client_t *client)
+{
+    const sync_t sync = {.is_for_stuck_client = true};
+
+    if (replica->role == ZK_ROLE_LEADER)
+        push_for_leader(replica, sync);
+    else
+        ask_own(replica, client, &sync);
+}
+
 void zk_syncs_ask_for(zk_replica_t *replica, uint64_t link)
 {
-    push_for_leader(replica, NULL, link);
+    push_for_leader(replica, (sync_t){.link = link});
 }
 
 void zk_syncs_expect(zk_replica_t *replica, uint64_t link)
@@ -247,6 +258,8 @@ void zk_syncs_drop(zk_replica_t *replica)
 
         if (sync->link != 0)
             leave_link(replica->syncs, sync);
+        if (sync->is_for_stuck_client)
+            zk_stuck_clients_synced(replica, false);
         if (request != NULL && request->client != NULL)
             request->kind = ZK_REQUEST_LOST;
         else if (request != NULL)
@@ -293,6 +306,8 @@ void zk_syncs_run(zk_replica_t *replica)
             zk_handshake_caught_up(replica, sync.renews);
         else if (sync.is_for_hold)
             zk_hold_synced(replica);
+        else if (sync.is_for_stuck_client)
+            zk_stuck_clients_synced(replica, true);
         else if (sync.link != 0) {
             replica->syncs->for_links--;
             zk_learner_loads_done(replica, sync.link, 0);

@@ -19,6 +19,8 @@ void zk_syncs_ask(zk_replica_t *replica, zk_replica_client_t *client, int32_t xi
 void zk_syncs_ask_to_renew(zk_replica_t *replica, zk_replica_client_t *client);
 /* Ask for a sync of the learner itself, in the name of CLIENT, before the held clients go on. */
 void zk_syncs_ask_for_hold(zk_replica_t *replica, zk_replica_client_t *client);
+/* Begin a sync of this leader or learner, for CLIENT, which has no session.  It ends with zk_stuck_clients_synced. */
+void zk_syncs_ask_for_stuck_client(zk_replica_t *replica, zk_replica_client_t *client);
 /* Begin a sync for a learner, to be answered on LINK. */
 void zk_syncs_ask_for(zk_replica_t *replica, uint64_t link);
 

@@ -130,6 +130,56 @@ static void frames_before_an_invalid_length_are_delivered(void)
     CU_ASSERT_EQUAL(fixture.gone_by[ZK_NET_GONE_BAD_FRAME], 1);
 }
 
+static int64_t head_bytes_seen;
+
+static void note_oversized(void *baton, uint64_t client, int32_t length, zk_str_t head)
+{
+    (void)baton;
+    (void)client;
+    CU_ASSERT_EQUAL(length, INT32_MAX);
+    head_bytes_seen = head.length;
+}
+
+static void pump_until_received(int64_t bytes)
+{
+    for (int i = 0; i < ZK_TEST_WAIT_MS && zk_net_bytes_received(fixture.net) < bytes; i++)
+        pump(1);
+}
+
+/* Send the length of an oversized frame, and then SIZE bytes of it.  Returns how many of them were reported. */
+static int64_t send_oversized(size_t size)
+{
+    static const char body[2000];
+    apr_socket_t *client = client_connect();
+    int gone = fixture.gone_by[ZK_NET_GONE_BAD_FRAME];
+    int64_t received;
+
+    head_bytes_seen = -1;
+    client_write_frame(client, "hello");
+    CU_ASSERT_TRUE(pump_until_frames(fixture.frames + 1));
+    received = zk_net_bytes_received(fixture.net);
+    client_write(client, "\x7f\xff\xff\xff", 4);
+    pump_until_received(received + 4);
+    client_write(client, body, size);
+    if (size < sizeof(body)) {
+        pump_until_received(received + 4 + (int64_t)size);
+        zk_test_clock_advance(100);
+    }
+    CU_ASSERT_TRUE(pump_until(&fixture.gone_by[ZK_NET_GONE_BAD_FRAME], gone + 1));
+    return head_bytes_seen;
+}
+
+static void the_beginning_of_an_oversized_frame_is_reported(void)
+{
+    zk_net_set_oversized(fixture.net, note_oversized);
+    CU_ASSERT_EQUAL(send_oversized(2000), 512);
+    CU_ASSERT_EQUAL(send_oversized(10), 10);
+    CU_ASSERT_EQUAL(send_oversized(0), 0);
+    head_bytes_seen = -1;
+    check_length_refused(INT32_MAX); /* as the first frame */
+    CU_ASSERT_EQUAL(head_bytes_seen, -1);
+}
+
 /* ---- words ---- */
 
 static void a_four_letter_word_in_several_segments_is_answered(void)
@@ -446,6 +496,7 @@ static const zk_test_t tests[] = {
      an_invalid_frame_length_closes_the_connection_without_a_reply},
     {"the log names the protocol of a client that speaks HTTP or TLS",
      the_log_names_the_protocol_of_a_client_that_speaks_http_or_tls},
+    {"the beginning of an oversized frame is reported", the_beginning_of_an_oversized_frame_is_reported},
     {"frames before an invalid length are delivered",
      frames_before_an_invalid_length_are_delivered},
     {"a four-letter word in several segments is answered",

@@ -11,7 +11,7 @@ extern const zk_test_suite_t suite_backups, suite_changes, suite_inbox, suite_cl
     suite_long_reads, suite_hold, suite_keeper, suite_keeper_lists;
 extern const zk_test_suite_t suite_maintenance, suite_maintenance_members, suite_shedding;
 extern const zk_test_suite_t suite_rate_limits, suite_shared_replies, suite_shares;
-extern const zk_test_suite_t suite_surveys, suite_survey_du;
+extern const zk_test_suite_t suite_stuck_clients, suite_surveys, suite_survey_du;
 extern const zk_test_suite_t suite_activity, suite_activity_learner;
 extern const zk_test_suite_t suite_client_memory, suite_client_outbox, suite_samples, suite_survey_top;
 
@@ -63,6 +63,7 @@ int main(int argc, const char *const *argv)
                                                     &suite_snapshot_transfer,
                                                     &suite_snapshots,
                                                     &suite_stats,
+                                                    &suite_stuck_clients,
                                                     &suite_throttle,
                                                     &suite_audit_requests,
                                                     &suite_throttle_connections,

@@ -3,7 +3,9 @@
 #include "ensemble.h"
 
 #include <stdio.h>
+#include <string.h>
 
+#include "lib/texts.h"
 #include "zab/machine.h"
 
 enum { FEW = 20 };
@@ -153,6 +155,30 @@ static void an_unknown_session_is_refused_and_leaves_no_state(void)
     CU_ASSERT_TRUE(zk_replica_is_serving(ensemble_replica(learner)));
 }
 
+static void only_a_client_that_is_ahead_of_the_leader_is_reported(void)
+{
+    ensemble_client_t *client, *moved;
+    int64_t zxid;
+    int lagging;
+
+    ensemble_start_all();
+    lagging = ensemble_follower(0);
+    client = ensemble_client_connect(ensemble_leader());
+    zk_test_begin_log(ZK_LOG_WARN);
+    zxid = ensemble_client_create(client, "/a", "", 0).zxid;
+    ensemble_client_post_create(client, "/b", "", 0);
+    moved = ensemble_client_open(lagging);
+    ensemble_client_hello_seen(moved, 0, zxid + 1); /* the proposal is still in flight */
+    ensemble_run(1000);
+    CU_ASSERT_TRUE(ensemble_client_is_closed(moved));
+    CU_ASSERT_PTR_NULL(strstr(zk_test_logged(), "cannot connect"));
+    ensemble_client_hello_seen(ensemble_client_open(lagging), 0, 0x700000001);
+    ensemble_client_hello_seen(ensemble_client_open(ensemble_leader()), 0, 0x700000002);
+    ensemble_run(1000);
+    CU_ASSERT_PTR_NOT_NULL(strstr(zk_test_logged(), "seen zxid 0x700000001, and the leader has only reached"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(zk_test_logged(), "seen zxid 0x700000002, and the leader has only reached"));
+}
+
 static void a_server_that_lacks_transactions_a_client_has_seen_refuses_its_session(void)
 {
     ensemble_client_t *client;
@@ -222,6 +248,7 @@ static void a_new_quota_is_announced_before_the_servers_count_its_subtree(void)
 static const zk_test_t tests[] = {
     {"a follower does not forward a create with the container flag",
      a_follower_does_not_forward_a_create_with_the_container_flag},
+    {"only a client that is ahead of the leader is reported", only_a_client_that_is_ahead_of_the_leader_is_reported},
     {"a server that lacks transactions a client has seen refuses its session",
      a_server_that_lacks_transactions_a_client_has_seen_refuses_its_session},
     {"every server accepts clients that have seen the beginning of its epoch",
