@@ -83,7 +83,7 @@ execute_process(COMMAND ${zk_deb}/../default-unit.sh OUTPUT_FILE ${zk_deb_stage}
   COMMAND_ERROR_IS_FATAL ANY)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${zk_unix}/paddock@.service)
 zk_deb_install(server lib/systemd/system ${zk_deb_stage}/paddock.service ${zk_unix}/paddock@.service
-  ${zk_unix}/paddock.target)
+  ${zk_unix}/paddock.target ${zk_unix}/paddock-backup.service ${zk_unix}/paddock-backup.timer)
 zk_deb_install(server lib/sysusers.d ${zk_unix}/paddock.sysusers RENAME paddock.conf)
 zk_deb_install(server /etc/paddock/default ${zk_deb}/server/zoo.cfg)
 file(GLOB zk_samples CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/conf/*.cfg)
@@ -168,6 +168,7 @@ This package holds")
 set(CPACK_DEBIAN_DEB_SERVER_PACKAGE_NAME paddock)
 set(CPACK_DEBIAN_DEB_SERVER_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_DEB_SERVER_PACKAGE_DEPENDS "paddock-tools (= ${PROJECT_VERSION}), debconf (>= 0.5) | debconf-2.0, init-system-helpers (>= 1.52), systemd | systemd-standalone-sysusers")
+set(CPACK_DEBIAN_DEB_SERVER_PACKAGE_SUGGESTS rclone)
 set(CPACK_DEBIAN_DEB_SERVER_PACKAGE_CONTROL_EXTRA ${zk_deb}/server/postinst ${zk_deb}/server/prerm
   ${zk_deb}/server/postrm ${zk_deb}/server/config ${zk_deb}/server/templates ${zk_deb}/server/conffiles)
 set(CPACK_COMPONENT_DEB_SERVER_DESCRIPTION "coordination server compatible with ZooKeeper\n${zk_about} the server, as a service of systemd with any number\nof instances.")

@@ -23,6 +23,8 @@ Requires:       util-linux
 Requires(pre):  systemd >= 239
 Provides:       user(paddock)
 Provides:       group(paddock)
+Provides:       user(paddock-backup)
+Provides:       group(paddock-backup)
 
 %description
 Paddock speaks the protocol of Apache ZooKeeper and reads and writes its
@@ -39,6 +41,7 @@ install -D -m 755 -t usr/bin "$from"/bin/*.sh
 ln -s ../sbin/zkserver usr/bin/zkcli
 ln -s ../sbin/zkserver usr/bin/zktool
 install -D -m 644 -t .%{units} "$source/unix/paddock@.service" "$source/unix/paddock.target"
+install -m 644 -t .%{units} "$source/unix/paddock-backup.service" "$source/unix/paddock-backup.timer"
 "$source/installer/default-unit.sh" >.%{units}/paddock.service
 install -D -m 644 "$source/unix/paddock.sysusers" usr/lib/sysusers.d/paddock.conf
 install -D -m 644 -t etc/paddock/default "$source/installer/deb/server/zoo.cfg"
@@ -53,7 +56,7 @@ systemd-sysusers --replace=/usr/lib/sysusers.d/paddock.conf - <<'USERS'
 %(grep -v '^#' '%{paddock_source}/unix/paddock.sysusers')
 USERS
 
-# As is usual with rpm, no server is enabled or started.  The target starts those that the administrator enables.
+# As is usual with rpm, no server or timer is enabled or started.  The target starts the servers that the administrator enables.
 # The link puts zkserver into an ordinary user's PATH.  It is not a file of the package, because it would collide with
 # the binary where /usr/sbin is a link to /usr/bin.
 %post
@@ -72,9 +75,9 @@ fi
 %preun
 if [ "$1" -eq 0 ]; then
     if [ -d /run/systemd/system ]; then
-        systemctl stop paddock.target paddock.service 'paddock@*.service' || :
+        systemctl stop paddock-backup.timer paddock-backup.service paddock.target paddock.service 'paddock@*.service' || :
     fi
-    systemctl --quiet --no-reload disable paddock.target paddock.service paddock@.service || :
+    systemctl --quiet --no-reload disable paddock-backup.timer paddock.target paddock.service paddock@.service || :
     [ "$(readlink /usr/bin/zkserver)" != ../sbin/zkserver ] || rm -f /usr/bin/zkserver || :
 fi
 

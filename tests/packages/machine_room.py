@@ -53,7 +53,7 @@ class MachineRoom:
         machine = self.machines[name] = Machine(self.debs)
         self._boots += 1
         machine.write('/etc/hosts', HOSTS)
-        machine.run(f'hostname {name} && mkdir -p /mnt/paddock/archive && mv /var/cache/*.deb /root')
+        machine.run(f'hostname {name} && mkdir -p /mnt/paddock/archive /mnt/paddock/backups && mv /var/cache/*.deb /root')
         # A disk of its own: `health` would report the latency and the growth that other programs cause on the host's.
         machine.run('mkdir /var/lib/paddock && mount -t tmpfs -o size=1T,mode=755 tmpfs /var/lib/paddock')
         write_program(machine.path('/usr/bin/sudo'), 'exec "$@"')

@@ -5,6 +5,7 @@ import re
 import pytest
 
 from packages.machine import CONFIG
+from packages.scheduled import BACKUPS, enable_timer, timer_state
 
 pytestmark = [pytest.mark.packages, pytest.mark.root]
 
@@ -14,7 +15,7 @@ DATA = '/var/lib/paddock/default'
 @pytest.fixture
 def machine(booted):
     """A new installation with one znode."""
-    booted.run('dpkg -P paddock && rm -rf /etc/paddock /var/lib/paddock')
+    booted.run('dpkg -P paddock && rm -rf /etc/paddock /etc/paddock-backup /var/lib/paddock')
     booted.install()
     assert booted.shows('ActiveState') == 'active'  # before zkcli, which would wait for the server
     booted.cli('create /kept from-the-start')
@@ -32,6 +33,7 @@ def test_an_installation_starts_the_service_as_a_user_of_its_own(machine):
     assert machine.says('zkserver ready ' + CONFIG) == 'ready: standalone on 127.0.0.1:2181\n'
     assert machine.user_says('zkserver ready') == 'ready: standalone on 127.0.0.1:2181\n'
     assert machine.says('systemctl is-enabled paddock.service paddock.target').split() == ['enabled'] * 2
+    assert timer_state(machine) == ('disabled', 'inactive')
     assert machine.says('ps -o user= -C zkserver').split() == ['paddock']
     assert machine.says(f"stat -c '%U %a' {DATA}").split() == ['paddock', '750']
     assert machine.says(f'stat -c %U /etc/paddock/default {CONFIG}').split() == ['paddock'] * 2
@@ -47,21 +49,29 @@ def test_an_upgrade_keeps_data_and_changed_configuration(machine):
     assert_installs_with_its_data(machine)
     assert machine.shows('MainPID') != pid
     assert 'maxClientCnxns=77' in machine.path(CONFIG).read_text()
+    assert timer_state(machine) == ('disabled', 'inactive')
 
 
 def test_a_removal_keeps_data_and_configuration(machine):
+    enable_timer(machine)
     machine.run('dpkg -r paddock')
+    assert timer_state(machine)[1] == 'inactive'
     machine.run('pgrep zkserver', code=1)
     assert machine.path(CONFIG).exists() and machine.path(DATA + '/version-2').exists()
     assert_installs_with_its_data(machine)
+    assert timer_state(machine) == ('enabled', 'active')
 
 
 def test_a_purge_without_an_answer_keeps_data(machine):
+    enable_timer(machine)
     assert 'the data below /var/lib/paddock stays' in machine.says('dpkg -P paddock')
     assert not machine.path('/etc/paddock').exists()
     assert machine.path(DATA + '/version-2').exists()
     assert machine.run('systemctl is-enabled paddock.service', code=None).returncode != 0
+    assert machine.says("find /etc /var/lib -name '*paddock-backup*'") == '/etc/paddock-backup\n'
+    assert list(machine.path(BACKUPS).iterdir())
     assert_installs_with_its_data(machine)
+    assert timer_state(machine) == ('disabled', 'inactive')
 
 
 def test_a_purge_asks_at_a_terminal_and_a_yes_removes_data(machine):

@@ -17,6 +17,7 @@ from harness.trees import read_tree
 from harness.waiting import wait_for
 from manual.pages import Page, sections_of
 from packages.machine_room import ADDRESSES, HOSTS, MachineRoom
+from packages.scheduled import schedule_backups
 
 pytestmark = [pytest.mark.packages, pytest.mark.root, pytest.mark.long, pytest.mark.needs('curl', 'javac')]
 
@@ -85,12 +86,15 @@ def test_the_page_works_as_typed_under_load(debs):
     backup = left.pop('Monitoring and backup')
     room.type(backup, 'super:' + SUPER)
     assert (room.home / 'backup.gz').exists()
+    del left['Schedule backups']
+    schedule_backups(room, 'super:' + SUPER)
 
     room.boot('zk3')
     load.wait_for_progress(4)
     room.type(install, each=['zk3'], replace=('zk1 zk2 zk3', 'zk3'))
     replacement = left.pop('Replace a server or a dead machine')
     assert 'warning' not in room.type(replacement, SUPER)
+    schedule_backups(room, 'super:' + SUPER, ['zk3'])
     room.type([health])
 
     (room.home / 'jaas.conf').write_text(Page('docs/sasl.md').block('Server {'))

@@ -8,6 +8,7 @@ import pytest
 from harness import cleanup, options
 from harness.processes import environment, run
 from packages.machine import CONFIG
+from packages.scheduled import BACKUPS, enable_timer, timer_state
 
 pytestmark = [pytest.mark.packages, pytest.mark.needs('rpm', 'rpmbuild')]
 
@@ -31,6 +32,7 @@ def test_rpmlint_finds_no_errors(rpms):
 def test_the_rpm_needs_only_what_rhel_8_has(rpms):
     needed = {line.split()[0] for line in run('rpm', '-qp', '--requires', rpms[0]).stdout.splitlines()}
     assert needed <= {'/bin/sh', 'config(paddock)', 'systemd', 'util-linux', 'user(paddock)', 'group(paddock)',
+                      'user(paddock-backup)', 'group(paddock-backup)',
                       'rpmlib(CompressedFileNames)', 'rpmlib(FileDigests)', 'rpmlib(PayloadFilesHavePrefix)'}
 
 
@@ -52,10 +54,14 @@ def test_an_upgrade_and_a_removal_keep_the_data(booted, rpms):
     assert 'maxClientCnxns=77' in booted.path(CONFIG).read_text()
     assert 'from-the-start' in booted.cli('get /kept')
     assert booted.user_says('zkserver ready') == 'ready: standalone on 127.0.0.1:2181\n'
+    assert timer_state(booted) == ('disabled', 'inactive')
+    enable_timer(booted)
+    assert len(list(booted.path(BACKUPS).iterdir())) == 1
 
     booted.write('/etc/paddock/blue/zoo.cfg', 'dataDir=/var/lib/paddock/blue\nclientPort=2191\n')
     booted.run(f'systemctl enable --now paddock@blue && {RPM} -e paddock')
     booted.run('pgrep zkserver', code=1)
+    assert timer_state(booted) == ('', 'inactive')
     assert booted.says("find /usr /etc/systemd ! -type d -iname '*paddock*' -o -name 'zk*'") == ''
     assert 'maxClientCnxns=77' in booted.path(CONFIG + '.rpmsave').read_text()
     booted.run(f'{RPM} -i {second} && systemctl start paddock')

@@ -14,6 +14,7 @@ from harness.waiting import wait_for
 from manual.pages import Page, sections_of
 from packages.machine import CONFIG
 from packages.machine_room import ADDRESSES, MachineRoom
+from packages.scheduled import schedule_backups
 
 pytestmark = [pytest.mark.packages, pytest.mark.root, pytest.mark.needs('curl', 'nft')]
 
@@ -138,7 +139,10 @@ def cannot_join(room):
 
 def lost_disks(room):
     room.type(SETUP['Monitoring and backup'], SUPER)
-    sections = sections_of(Page('docs/recovery.md'))
+    schedule_backups(room, SUPER)
+    page = Page('docs/recovery.md')
+    room.run('zk1', next(each.text for each in page.mentions if 'fetch-backup' in each.text))
+    sections = sections_of(page)
     for names, heading in (['zk2'], 'The disk of one member is lost'), (ADDRESSES, 'Restore after lost disks'):
         for name in names:
             room.machines[name].run(f'systemctl stop paddock && rm -r {DATA}/*')
