@@ -7,7 +7,8 @@
  *   1. Only pod 0 founds an ensemble, and only after the pod of every other volume has said that its volume is new.
  *   2. Any other server with a new volume starts as an observer, and has no vote before it has the data.
  *   3. A server is added only while its ordinal is below the number of replicas, and removed only while it is not.
- *   4. No data is deleted or renamed. */
+ *   4. No data of a server is deleted or renamed.
+ *   5. Only a pod 0 that founds the ensemble takes a restored backup, and only into a volume without data. */
 #ifndef ZK_ZKSERVER_POD_H
 #define ZK_ZKSERVER_POD_H
 
@@ -100,6 +101,16 @@ typedef struct zk_pod_probes {
 
 /* Fills NOTE. */
 apr_status_t zk_pod_probes_start(zk_pod_probes_t *probes, uint16_t port, zk_note_t *note);
+
+/* ---- pod_restore.c ---- */
+
+/* If the release has a restore Job, request its data, move that into DATA_DIR and set *HAS_DATA.  Without such a Job,
+ * succeed and do nothing.  Fails and fills NOTE until the data is there; call it again. */
+apr_status_t zk_pod_restore_take(const zk_pod_t *pod, const char *data_dir, bool *has_data, apr_pool_t *scratch,
+                                 zk_note_t *note);
+
+/* Remove what restore Jobs have left in DATA_DIR, as far as possible. */
+void zk_pod_restore_clean(const char *data_dir, apr_pool_t *scratch);
 
 /* ---- pod_files.c; each fills NOTE ---- */
 

@@ -6,6 +6,8 @@
  *   no list; another pod runs one   that pod and pod 0, and itself as an observer    [list_as_newcomer]
  *   no list, nor has any other      pod 0: itself alone.  The others wait            [list_as_founder]
  *
+ * With the value restore.from, a founder without data first waits for the backup (pod_restore.c).
+ *
  * A server takes the ensemble's list from the first member that it reaches.  If that has it as a voter, it replaces a
  * lost disk; otherwise it follows without a vote until `pod watch` adds it. */
 #include "zkserver/pod.h"
@@ -79,12 +81,17 @@ static pod_finding_t ask_pods(const zk_pod_t *pod, int32_t *running, apr_pool_t 
 }
 
 /* Wait until another pod is *RUNNING a server, or this one may found the ensemble; UNDECIDED: it is to stop. */
-static pod_finding_t await_others(zk_pod_t *pod, int32_t *running, apr_pool_t *scratch)
+static pod_finding_t await_others(pod_start_t *start, int32_t *running, apr_pool_t *scratch)
 {
+    zk_pod_t *pod = start->pod;
+
     do {
         zk_note_t note = {""};
         pod_finding_t finding = ask_pods(pod, running, scratch, &note);
 
+        if (finding == ALL_ARE_NEW && pod->ordinal == 0 && !start->has_data &&
+            zk_pod_restore_take(pod, start->data_dir, &start->has_data, scratch, &note) != APR_SUCCESS)
+            finding = UNDECIDED;
         apr_pool_clear(scratch);
         if (finding == ONE_RUNS || (finding == ALL_ARE_NEW && pod->ordinal == 0))
             return finding;
@@ -150,7 +157,7 @@ static apr_status_t list_first(pod_start_t *start, zk_note_t *note)
     if (rv != APR_SUCCESS)
         return rv;
     apr_pool_create(&scratch, start->pool);
-    finding = await_others(start->pod, &running, scratch);
+    finding = await_others(start, &running, scratch);
     apr_pool_destroy(scratch);
     zk_http_destroy(probes.http);
     if (finding == UNDECIDED)
@@ -226,6 +233,8 @@ static apr_status_t prepare(pod_start_t *start, zk_note_t *note)
         rv = find_list(start, note);
     if (rv != APR_SUCCESS || start->list_file == NULL)
         return rv;
+    if (!zk_verb_is_there(start->pod->config_file, start->pool))
+        zk_pod_restore_clean(start->data_dir, start->pool);
     return zk_pod_write_config(start->pod, start->data_dir, start->list_file, start->pool, note);
 }
 

@@ -49,7 +49,9 @@ class Container:
     def _value(self, variable):
         source = variable.get('valueFrom', {})
         if 'fieldRef' in source:
-            return self.pod.metadata[source['fieldRef']['fieldPath'].removeprefix('metadata.')]
+            field = source['fieldRef']['fieldPath'].removeprefix('metadata.')
+            label = re.fullmatch(r"labels\['(.*)'\]", field)
+            return self.pod.metadata['labels'][label[1]] if label else self.pod.metadata[field]
         if 'secretKeyRef' in source:
             return self.pod.files_of('secrets', source['secretKeyRef']['name'])[source['secretKeyRef']['key']].decode()
         return re.sub(r'\$\((\w+)\)', lambda found: self.env.get(found[1], found[0]), variable['value'])
@@ -332,6 +334,9 @@ class Kubelet(threading.Thread):
         name = item['metadata']['name']
         free = set(self.cluster.hosts.numbers) - {each.host for each in self._running().values()}
         self.cluster.ask('GET', self.path + '/configmaps/kube-root-ca.crt')
+        for volume in item['spec']['volumes']:
+            if claim := volume.get('persistentVolumeClaim'):
+                self.volume_of(claim['claimName'])  # a pod is not scheduled before its claims exist
         self.cluster.ask('POST', '%s/pods/%s/binding' % (self.path, name),
                          {'metadata': {'name': name}, 'target': {'name': 'node'}})
         is_job = item['spec']['restartPolicy'] == 'Never'

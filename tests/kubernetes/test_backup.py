@@ -1,4 +1,4 @@
-"""Tests the chart's backup CronJob under a real API server, with S3 and with a volume."""
+"""Tests the chart's backup CronJob and restore Job under a real API server, with S3 and with a volume."""
 
 import json
 import shutil
@@ -7,7 +7,7 @@ import pytest
 
 from archive.s3 import S3, SECRET
 from harness import certificates, cleanup, kazoo_client
-from harness.network import HUB, address
+from harness.network import HUB, address, is_listening
 from harness.processes import run
 from harness.server import Server
 from kubernetes.cluster import Cluster
@@ -112,8 +112,25 @@ def install(release, values, *words):
     release.settle(3)
 
 
-def test_a_scheduled_backup_with_tls_is_in_s3_after_the_release_is_deleted(build, release):
-    Secret(release)
+def create_claim(release):
+    release.kubectl('create', '-f', '-', input=json.dumps({
+        'apiVersion': 'v1', 'kind': 'PersistentVolumeClaim', 'metadata': {'name': 'zk-backups'},
+        'spec': {'accessModes': ['ReadWriteOnce'], 'resources': {'requests': {'storage': '1Gi'}}}}))
+    return release.kubelet.volume_of('zk-backups')
+
+
+def restore_job(release):
+    return release.kubectl('get', 'configmap', SET, '-o', 'jsonpath={.data.restore-job}')
+
+
+def assert_served(release, replicas, tree, port=2181, **options):
+    release.settle(replicas)
+    for ordinal in range(replicas):
+        assert read_tree('%s:%d' % (release[ordinal].address, port), **options) == tree
+
+
+def test_a_new_release_with_tls_starts_from_a_scheduled_backup_in_s3(build, release):
+    tls = Secret(release).options
     store = Store(release)
     store.put_secret()
     install(release, 'tls.secret=zk-tls,rclone.secret=zk-rclone,backup.remote=' + REMOTE)
@@ -121,8 +138,88 @@ def test_a_scheduled_backup_with_tls_is_in_s3_after_the_release_is_deleted(build
     servers = dict(release.kubelet.pods)
     back_up_on_schedule(release)
     assert release.kubelet.pods == servers, 'a change of backup values restarts no server'
+    release[0].execute('zkcli', 'create', '/app/not-saved')
     release.uninstall()
     assert tree_in(build, backups(store.directory)[-1]) == TREE
+
+    release.helm('install', '--set', 'tls.secret=zk-tls,rclone.secret=zk-rclone,restore.from=' + REMOTE)
+    assert_served(release, 3, TREE, 2281, **tls)
+    assert result(release, restore_job(release))[0] == 'Complete'
+    release[0].execute('zkcli', 'set', '/app', 'current')
+    release.lose(0, volumes=[0])
+    assert_served(release, 3, {**TREE, '/app': b'current'}, 2281, **tls)
+
+    release.kubectl('delete', 'secret', 'zk-rclone')
+    release.lose(0, 1, 2, volumes=[1])
+    assert_served(release, 3, {**TREE, '/app': b'current'}, 2281, **tls)
+    servers = dict(release.kubelet.pods)
+    release.helm('upgrade', '--reuse-values', '--set', 'restore.from=')
+    release.settle(3)
+    assert release.kubelet.pods == servers and not jobs(release)
+
+
+@pytest.fixture
+def saved(build, release, server, client):
+    """A backup of TREE in the claim zk-backups."""
+    for path, value in TREE.items():
+        client.create(path, value)
+    directory = create_claim(release)
+    directory.mkdir()
+    run(build.cli, '-server', server.address, 'backup-job', directory)
+    backup, = backups(directory)
+    shutil.chown(backup, 1000, 1000)
+    return backup
+
+
+def test_no_pod_serves_until_restore_from_names_an_intact_backup(release, saved):
+    damaged = saved.with_name('paddock-29990101T000000.000Z.gz')
+    damaged.write_bytes(saved.read_bytes()[:-20])
+    for verb, source, reason in [('install', 'zk-backups/missing.gz', 'missing.gz'),
+                                 ('upgrade', 'zk-backups', "cannot fetch '/backups/%s'" % damaged.name)]:
+        release.helm(verb, '--set', 'replicas=2,restore.from=' + source)
+        job = restore_job(release)
+        release.wait_for_log(0, 'this volume is new')
+        release[0].fill_volumes()
+        release.kubectl('patch', 'job', job, '-p', '{"spec": {"backoffLimit": 0}}')
+        state, log = result(release, job)
+        assert state == 'Failed' and reason in log
+        release.wait_for_log(0, 'the Job %s has not restored' % job)
+        assert not any(is_listening(2181, pod.address) for pod in release.kubelet.pods.values())
+    release.helm('upgrade', '--reuse-values', '--set', 'restore.from=zk-backups/' + saved.name)
+    release[0].fill_volumes()
+    assert_served(release, 2, TREE)
+    assert not (release[0].volumes['data'] / 'restore-job').exists()
+
+
+def test_a_single_server_that_loses_its_volume_waits_for_the_operator(release, saved):
+    release.helm('install', '--set', 'replicas=1,restore.from=zk-backups')
+    assert_served(release, 1, TREE)
+    job = restore_job(release)
+    assert result(release, job)[0] == 'Complete'
+    offset = len(release.log(0))
+    release.lose(0, volumes=[0])
+    release.helm('upgrade', '--reuse-values')
+    release.wait_for_log(0, 'the Job %s has not restored' % job, offset=offset)
+    assert [each['status'].get('succeeded') for each in jobs(release)] == [1] and not is_listening(2181, release[0].address)
+    release.kubectl('delete', 'job', job)
+    release.helm('upgrade', '--reuse-values')
+    assert_served(release, 1, TREE)
+
+
+@pytest.mark.parametrize('lost', [(), (0,)], ids=['all volumes', 'pod 0 has a new volume'])
+def test_a_new_release_keeps_the_data_of_existing_volumes(release, saved, lost):
+    release.helm('install', '--set', 'replicas=2')
+    release.settle(2)
+    release[0].execute('zkcli', 'create', '/app', 'current')
+    release.kubectl('scale', 'statefulset', SET, '--replicas=0')
+    release.settle(0)
+    release.cluster.run('helm', 'uninstall', 'zk', '-n', release.namespace)
+    for ordinal in lost:
+        release.kubectl('delete', 'pvc', 'data-%s-%d' % (SET, ordinal))
+    release.helm('install', '--set', 'replicas=2,restore.from=zk-backups')
+    state, log = result(release, restore_job(release))
+    assert state == 'Complete' and 'nothing is restored' in log and 'fetched' not in log
+    assert_served(release, 2, {'/app': b'current'})
 
 
 def test_a_job_fails_and_deletes_nothing_until_the_secret_is_correct(release):
@@ -147,16 +244,13 @@ def test_a_job_fails_and_deletes_nothing_until_the_secret_is_correct(release):
 
 
 def test_a_job_writes_to_a_volume_while_a_server_is_down_and_sasl_is_required(build, release):
-    release.kubectl('create', '-f', '-', input=json.dumps({
-        'apiVersion': 'v1', 'kind': 'PersistentVolumeClaim', 'metadata': {'name': 'zk-backups'},
-        'spec': {'accessModes': ['ReadWriteOnce'], 'resources': {'requests': {'storage': '1Gi'}}}}))
+    directory = create_claim(release)
     release.kubectl('create', 'secret', 'generic', 'jaas', '--from-literal=jaas.conf=' + JAAS)
     install(release, 'backup.existingClaim=zk-backups,backup.keep=2,config.sessionRequireClientSASLAuth=true',
             *('--set-json=%s%s=%s' % (prefix, key, json.dumps(value))
               for prefix in ('', 'backup.') for key, value in JAAS_VALUES.items()))
     write_tree(release)
     back_up_on_schedule(release)
-    directory = release.kubelet.volume_of('zk-backups')
     first = backups(directory)[-1]
     release.hold(0)
     release.lose(0)

@@ -1,4 +1,4 @@
-"""Tests how the Helm chart renders or rejects its backup values, without a cluster."""
+"""Tests how the Helm chart renders or rejects its backup and restore values, without a cluster."""
 
 import json
 import shutil
@@ -11,6 +11,7 @@ from kubernetes.cluster import CHART, find_helm
 
 VOLUME = {'backup.enabled': True, 'backup.existingClaim': 'zk-backups'}
 REMOTE = {'backup.enabled': True, 'backup.remote': 'store:backups/zk', 'rclone.secret': 'zk-rclone'}
+RESTORE = {'restore.from': 'store:backups/zk', 'rclone.secret': 'zk-rclone'}
 
 
 @pytest.fixture
@@ -81,6 +82,47 @@ def test_the_reused_values_of_an_older_chart_work_until_backups_are_enabled(rend
     """helm upgrade --reuse-values replaces the chart's defaults with those of the installed release."""
     chart = shutil.copytree(CHART, folder + '/paddock')
     with open(CHART + '/values.yaml') as new, open(chart + '/values.yaml', 'w') as old:
-        yaml.safe_dump({key: value for key, value in yaml.safe_load(new).items() if key not in ('backup', 'rclone')}, old)
+        yaml.safe_dump({key: value for key, value in yaml.safe_load(new).items() if key not in ('backup', 'restore', 'rclone')},
+                       old)
     assert not of_kind(render({}, chart=chart), 'CronJob')
     assert '--reset-then-reuse-values' in render(REMOTE, 1, chart=chart)
+    assert '--reset-then-reuse-values' in render(RESTORE, 1, chart=chart)
+    assert of_kind(render({'restore.from': 'zk-backups'}, chart=chart), 'Job')
+
+
+def restore_name(objects):
+    name = of_kind(objects, 'Job')[0]['metadata']['name']
+    assert of_kind(objects, 'ConfigMap')[0]['data']['restore-job'] == name
+    return name
+
+
+def test_restore_is_off_by_default_and_does_not_change_the_servers(render):
+    off, on = render({}), render(RESTORE)
+    assert not of_kind(off, 'Job') and list(of_kind(off, 'ConfigMap')[0]['data']) == ['zoo.cfg']
+    assert of_kind(off, 'StatefulSet') == of_kind(on, 'StatefulSet')
+    assert of_kind(on, 'Job')[0]['spec']['template']['metadata']['labels']['app.kubernetes.io/name'] != 'paddock'
+
+
+@pytest.mark.parametrize('source, argument, claims', [
+    ('store:backups/zk', 'store:backups/zk', []), ('zk-backups', '/backups', ['zk-backups']),
+    ('zk-backups/old/a b.gz', '/backups/old/a b.gz', ['zk-backups'])])
+def test_the_restore_job_reads_a_remote_or_a_claim(render, source, argument, claims):
+    pod = of_kind(render({**RESTORE, 'restore.from': source}), 'Job')[0]['spec']['template']['spec']
+    assert pod['containers'][0]['command'][-1] == argument and ('initContainers' in pod) == (not claims)
+    assert [each['persistentVolumeClaim']['claimName'] for each in pod['volumes']
+            if 'persistentVolumeClaim' in each] == ['data-zk-paddock-0', *claims]
+
+
+def test_the_restore_job_is_replaced_only_if_its_pod_changes(render):
+    name = restore_name(render(RESTORE))
+    assert restore_name(render({**RESTORE, 'replicas': 0, 'config.tickTime': 1000, 'backup.keep': 1})) == name
+    assert restore_name(render({**RESTORE, 'restore.from': 'store:other'})) != name
+    assert len(restore_name(render(RESTORE, name='a' * 44))) <= 63
+
+
+@pytest.mark.parametrize('key, value, reason', [
+    ('restore.from', '/backups', 'PersistentVolumeClaim'), ('restore.from', 's3://me:hunter2@127.0.0.1/a', 'REMOTE:PATH'),
+    ('restore.from', True, 'from'), ('restore.form', 'a', 'form'), ('rclone.secret', '', 'restore.from needs rclone.secret')])
+def test_an_invalid_restore_value_is_rejected(render, key, value, reason):
+    error = render({**RESTORE, key: value}, 1)
+    assert reason in error and 'hunter2' not in error

@@ -61,6 +61,11 @@ backup:
   volumes: []
   volumeMounts: []
 
+restore:
+  # A new release starts from this backup, or from the newest one in this directory:
+  # REMOTE:PATH with a remote from rclone.secret, or CLAIM[/PATH] with a PersistentVolumeClaim.
+  from: ""
+
 rclone:
   # A secret with rclone.conf, and with ca.crt if the store has a private CA.
   secret: ""
