@@ -221,6 +221,9 @@ EXCEPTIONS = {
     'reset-running': Protection(
         'The leader provably has another history', 'the last copy of the data, on a member that restarted before the others stopped',
         'began without the data of this member|hold different transactions'),
+    'clone-beside-data': Protection(
+        'The leader provably has another history', 'the writes that the other members have acknowledged before the copy',
+        'hold different transactions'),
     'clone-without-logs': Protection(
         'A standalone server lacks one of its two directories', 'the writes since the last snapshot',
         'transaction logs are missing'),
