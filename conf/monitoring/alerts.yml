@@ -127,6 +127,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} receives wrong passwords: its log has the addresses and users"
+      - alert: ClientsAreStuck
+        expr: paddock_stuck_clients > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Clients of {{ $labels.instance }} are in a reconnect loop: `zkserver health` has the cause and the solution"
+          runbook: troubleshooting.md
       - alert: DataDiffers
         expr: digest_mismatches_count > 0
         labels: {severity: critical}

@@ -11,6 +11,9 @@
  * A client can also be ahead of a member that lags, or of a leader that was replaced.  After a sync, this server has
  * everything that was committed when the client connected, so a client that is still ahead has seen lost writes.
  *
+ * An incident is logged at once, but only a client that repeats it is in a loop, which the health check reports.  Each
+ * member counts for itself: a client that moves between members soon returns to each of them.
+ *
  * Facts: upstream ClientCnxnSocket.readLength, ZooKeeperServer.processConnectRequest. */
 #include "replica/stuck_clients.h"
 
@@ -21,13 +24,19 @@
 #include "replica/receive.h"
 #include "replica/replica_internal.h"
 #include "replica/roles.h"
+#include "replica/survey_kinds.h"
 #include "replica/syncs.h"
 #include "replica/traffic.h"
+#include "tree/path.h"
 #include "wire/codec.h"
+#include "wire/health.h"
 
 enum {
     LOG_INTERVAL_MS = 10 * 1000, /* for each cause */
     DISCONNECT_MS = 5 * 1000,    /* a later disconnect is not attributed to a response */
+    LOOP_INCIDENTS = 3,
+    FORGET_MS = 4 * 60 * 1000, /* after a client's last incident */
+    RECORDS_MAX = 64,
     PATH_BYTES_MAX = 256,
     MULTI_HEADER_BYTES = 9
 };
@@ -39,14 +48,23 @@ typedef struct zk_stuck_incident {
     stuck_cause_t cause;
     int64_t mono_ms; /* of the request, the response or the handshake */
     zk_sample_client_t client;
-    int32_t type;                            /* of the request; ZK_OP_ERROR: unknown */
-    char path[PATH_BYTES_MAX + sizeof("...")]; /* escaped; of the first operation of a multi; empty: none */
-    int64_t bytes;                           /* of the request or response */
-    int32_t children;                        /* -1: the response is not a child list */
-    int64_t seen_zxid, reached_zxid;         /* by the client, and by the leader */
+    int32_t type;              /* of the request; ZK_OP_ERROR: unknown */
+    char path[PATH_BYTES_MAX]; /* not escaped; of the first operation of a multi */
+    size_t path_bytes;         /* 0: none */
+    bool is_path_partial;
+    int64_t bytes;                   /* of the request or response */
+    int32_t children;                /* -1: the response is not a child list */
+    int64_t seen_zxid, reached_zxid; /* by the client, and by the leader */
 } zk_stuck_incident_t;
 
+/* The recent incidents of one client that have the same cause. */
+typedef struct stuck_record {
+    int64_t count; /* 0: unused */
+    zk_stuck_incident_t last;
+} stuck_record_t;
+
 struct zk_stuck_clients {
+    stuck_record_t records[RECORDS_MAX];
     zk_log_limit_t log_limits[CAUSES];
     zk_stuck_incident_t ahead; /* with is_syncing: the client that the sync will decide about */
     bool is_syncing;
@@ -75,60 +93,197 @@ static bool is_multi(int32_t type)
 
 static void describe_client(zk_buffer_t *text, const zk_sample_client_t *client)
 {
-    zk_buffer_printf(text, "Client /%.*s:%u (session 0x%" PRIx64 ", identity ", (int)client->address_bytes,
+    zk_buffer_printf(text, "/%.*s:%u (session 0x%" PRIx64 ", identity ", (int)client->address_bytes,
                      client->address, (unsigned)client->port, (uint64_t)client->session_id);
     zk_log_escape(text, client->identity, client->identity_bytes, false);
     zk_buffer_printf(text, "%s)", client->identity_bytes > 0 ? "" : "none");
 }
 
-static void describe_operation(zk_buffer_t *text, const zk_stuck_incident_t *incident)
+static void describe_path(zk_buffer_t *text, const zk_stuck_incident_t *incident)
+{
+    zk_buffer_t escaped = ZK_BUFFER_INIT;
+    const char *path;
+    size_t size;
+    bool is_long;
+
+    zk_log_escape(&escaped, incident->path, incident->path_bytes, false);
+    path = (const char *)zk_buffer_bytes(&escaped);
+    is_long = zk_buffer_size(&escaped) > PATH_BYTES_MAX;
+    size = is_long ? zk_utf8_boundary(path, PATH_BYTES_MAX) : zk_buffer_size(&escaped);
+    zk_buffer_printf(text, " %s%.*s%s", is_multi(incident->type) ? "starting with " : "", (int)size, path,
+                     is_long || incident->is_path_partial ? "..." : "");
+    zk_buffer_free(&escaped);
+}
+
+static void describe_operation(zk_buffer_t *text, const zk_stuck_incident_t *incident, bool shows_path)
 {
     const char *name = incident->type != ZK_OP_ERROR ? zk_opcode_name(incident->type) : NULL;
 
     zk_buffer_printf(text, "%s", name != NULL ? name : "unknown operation");
-    if (incident->path[0] != '\0')
-        zk_buffer_printf(text, " %s%s", is_multi(incident->type) ? "starting with " : "", incident->path);
+    if (shows_path && incident->path_bytes > 0)
+        describe_path(text, incident);
     zk_buffer_printf(text, ", %" PRId64 " bytes", incident->bytes);
-    if (incident->children >= 0)
+    if (shows_path && incident->children >= 0)
         zk_buffer_printf(text, ", %" PRId32 " children", incident->children);
 }
 
-/* Append who is affected, the cause, and the cure. */
-static void explain(zk_buffer_t *text, const zk_replica_t *replica, const zk_stuck_incident_t *incident)
+/* Append what happened, as the rest of a sentence that begins with the client. */
+static void describe_cause(zk_buffer_t *text, const zk_replica_t *replica, const zk_stuck_incident_t *incident,
+                           bool shows_path)
 {
-    describe_client(text, &incident->client);
     if (incident->cause == CAUSE_LARGE_REQUEST) {
         zk_buffer_printf(text, " was disconnected because its request is too large: ");
-        describe_operation(text, incident);
-        zk_buffer_printf(text, ", jute.maxbuffer=%" PRId32 ". Send less data in one request, or raise jute.maxbuffer "
-                         "on all servers and clients.", replica->options.frame_bytes_max);
+        describe_operation(text, incident, shows_path);
+        zk_buffer_printf(text, ", jute.maxbuffer=%" PRId32, replica->options.frame_bytes_max);
     } else if (incident->cause == CAUSE_LARGE_RESPONSE) {
         zk_buffer_printf(text, " disconnected after a large response: ");
-        describe_operation(text, incident);
-        zk_buffer_printf(text, ". If that size exceeds jute.maxbuffer in the client, raise it there, or %s.",
-                         incident->children >= 0 ? "delete children" : "request less data");
+        describe_operation(text, incident, shows_path);
     } else {
         zk_buffer_printf(text, " cannot connect because it has seen zxid 0x%" PRIx64 ", and %s has only reached 0x%"
-                         PRIx64 ". The data was reset or replaced by an older copy. Restart the application, or "
-                         "restore the newer data.", (uint64_t)incident->seen_zxid,
+                         PRIx64, (uint64_t)incident->seen_zxid,
                          replica->options.in_ensemble ? "the leader" : "this server", (uint64_t)incident->reached_zxid);
     }
 }
+
+static const char *cure_of(const zk_stuck_incident_t *incident)
+{
+    if (incident->cause == CAUSE_LARGE_REQUEST)
+        return "Send less data in one request, or raise jute.maxbuffer on all servers and clients.";
+    if (incident->cause == CAUSE_ZXID_AHEAD)
+        return "The data was reset or replaced by an older copy. Restart the application, or restore the newer data.";
+    if (incident->children >= 0)
+        return "If that size exceeds jute.maxbuffer in the client, raise it there, or delete children.";
+    return "If that size exceeds jute.maxbuffer in the client, raise it there, or request less data.";
+}
+
+/* ---- loops ---- */
+
+static bool is_recent(const zk_replica_t *replica, const stuck_record_t *record)
+{
+    return record->count > 0 && replica->mono_ms - record->last.mono_ms < FORGET_MS;
+}
+
+static bool is_loop(const zk_replica_t *replica, const stuck_record_t *record)
+{
+    return record->count >= LOOP_INCIDENTS && is_recent(replica, record);
+}
+
+/* A client that is ahead may have no session. */
+static bool repeats(const zk_stuck_incident_t *a, const zk_stuck_incident_t *b)
+{
+    if (a->cause != b->cause)
+        return false;
+    if (a->cause != CAUSE_ZXID_AHEAD)
+        return a->client.session_id == b->client.session_id;
+    return a->seen_zxid == b->seen_zxid && zk_str_equal(zk_str_n(a->client.address, a->client.address_bytes),
+                                                        zk_str_n(b->client.address, b->client.address_bytes));
+}
+
+/* A recent record is never replaced.  Otherwise many looping clients would evict each other, and show no loop. */
+static void remember(zk_replica_t *replica, const zk_stuck_incident_t *incident)
+{
+    stuck_record_t *records = replica->stuck_clients->records, *unused = NULL;
+
+    for (stuck_record_t *record = records; record < records + RECORDS_MAX; record++) {
+        if (!is_recent(replica, record)) {
+            unused = record;
+        } else if (repeats(&record->last, incident)) {
+            record->count++;
+            record->last = *incident;
+            return;
+        }
+    }
+    if (unused != NULL)
+        *unused = (stuck_record_t){1, *incident};
+}
+
+/* The number of loops with CAUSE.  *LATEST receives their latest incident, or NULL. */
+static int32_t count_loops(const zk_replica_t *replica, stuck_cause_t cause, const zk_stuck_incident_t **latest)
+{
+    const stuck_record_t *records = replica->stuck_clients->records;
+    int32_t count = 0;
+
+    *latest = NULL;
+    for (const stuck_record_t *record = records; record < records + RECORDS_MAX; record++) {
+        if (record->last.cause != cause || !is_loop(replica, record))
+            continue;
+        count++;
+        if (*latest == NULL || record->last.mono_ms > (*latest)->mono_ms)
+            *latest = &record->last;
+    }
+    return count;
+}
+
+int32_t zk_stuck_clients_count(const zk_replica_t *replica)
+{
+    int32_t count = 0;
+
+    for (int i = 0; i < RECORDS_MAX; i++)
+        count += is_loop(replica, &replica->stuck_clients->records[i]);
+    return count;
+}
+
+/* Move TEXT into ARENA. */
+static zk_str_t take_text(zk_buffer_t *text, zk_arena_t *arena)
+{
+    size_t size = zk_buffer_size(text);
+    zk_str_t copy = zk_str_n(zk_arena_copy(arena, zk_buffer_bytes(text), size), size);
+
+    zk_buffer_free(text);
+    return copy;
+}
+
+static zk_health_finding_t describe_loops(zk_replica_t *replica, const zk_survey_task_t *viewer, int32_t count,
+                                          const zk_stuck_incident_t *latest)
+{
+    zk_str_t path = zk_str_n(latest->path, latest->path_bytes);
+    bool shows_all =
+        viewer != NULL && (path.length == 0 || (zk_path_is_valid(path) && zk_survey_may_list(viewer, path)));
+    zk_buffer_t title = ZK_BUFFER_INIT, help = ZK_BUFFER_INIT;
+
+    zk_buffer_printf(&title, "reconnect loop of %" PRId32 " client%s, last seen %" PRId64 " s ago: %s", count,
+                     count == 1 ? "" : "s", (replica->mono_ms - latest->mono_ms) / 1000,
+                     viewer != NULL ? "client " : "a client");
+    if (viewer != NULL)
+        describe_client(&title, &latest->client);
+    describe_cause(&title, replica, latest, shows_all);
+    zk_buffer_printf(&help, "%s%s See 'Client errors' in troubleshooting.md.", cure_of(latest),
+                     shows_all ? "" : " The server's log has the details.");
+    return (zk_health_finding_t){ZK_HEALTH_WARNING, take_text(&title, replica->arena),
+                                 take_text(&help, replica->arena)};
+}
+
+zk_health_finding_vector_t zk_stuck_clients_findings(zk_replica_t *replica, const zk_survey_task_t *viewer)
+{
+    zk_health_finding_vector_t findings = {0, zk_arena_alloc(replica->arena, CAUSES * sizeof(zk_health_finding_t))};
+
+    for (stuck_cause_t cause = CAUSE_LARGE_REQUEST; cause < CAUSES; cause++) {
+        const zk_stuck_incident_t *latest;
+        int32_t count = count_loops(replica, cause, &latest);
+
+        if (latest != NULL)
+            findings.items[findings.count++] = describe_loops(replica, viewer, count, latest);
+    }
+    return findings;
+}
+
+/* ---- incidents ---- */
 
 static void report(zk_replica_t *replica, const zk_stuck_incident_t *incident)
 {
     zk_buffer_t text = ZK_BUFFER_INIT;
     char tail[ZK_LOG_LIMIT_TAIL_BYTES];
 
+    remember(replica, incident);
     if (!zk_log_limit_allows(&replica->stuck_clients->log_limits[incident->cause], replica->mono_ms, LOG_INTERVAL_MS,
                              tail))
         return;
-    explain(&text, replica, incident);
-    zk_warn("%.*s%s", (int)zk_buffer_size(&text), (const char *)zk_buffer_bytes(&text), tail);
+    describe_client(&text, &incident->client);
+    describe_cause(&text, replica, incident, true);
+    zk_warn("Client %.*s. %s%s", (int)zk_buffer_size(&text), (const char *)zk_buffer_bytes(&text), cure_of(incident),
+            tail);
     zk_buffer_free(&text);
 }
-
-/* ---- incidents ---- */
 
 static void begin_incident(zk_stuck_incident_t *incident, zk_replica_t *replica, stuck_cause_t cause,
                            const zk_replica_client_t *client)
@@ -140,23 +295,13 @@ static void begin_incident(zk_stuck_incident_t *incident, zk_replica_t *replica,
 /* Store PATH, unless it is not a path.  IS_PARTIAL: its end is missing. */
 static void set_path(zk_stuck_incident_t *incident, zk_str_t path, bool is_partial)
 {
-    zk_buffer_t escaped = ZK_BUFFER_INIT;
-    const size_t examined_max = 2 * PATH_BYTES_MAX;
-    const char *text;
-    size_t size;
+    bool is_long = zk_str_size(path) > PATH_BYTES_MAX;
 
     if (path.length <= 0 || path.data[0] != '/')
         return;
-    zk_log_escape(&escaped, path.data, zk_str_size(path) < examined_max ? zk_str_size(path) : examined_max, false);
-    text = (const char *)zk_buffer_bytes(&escaped);
-    size = zk_buffer_size(&escaped);
-    if (size > PATH_BYTES_MAX) {
-        size = zk_utf8_boundary(text, PATH_BYTES_MAX);
-        is_partial = true;
-    }
-    memcpy(incident->path, text, size);
-    memset(incident->path + size, '.', is_partial ? 3 : 0);
-    zk_buffer_free(&escaped);
+    incident->path_bytes = is_long ? zk_utf8_boundary(path.data, PATH_BYTES_MAX) : zk_str_size(path);
+    incident->is_path_partial = is_partial || is_long;
+    memcpy(incident->path, path.data, incident->path_bytes);
 }
 
 /* ---- large requests ---- */

@@ -24,4 +24,11 @@ void zk_stuck_clients_ahead(zk_replica_t *replica, zk_replica_client_t *client, 
 /* The sync of zk_syncs_ask_for_stuck_client has ended: IS_COMPLETE, or dropped with this server's role. */
 void zk_stuck_clients_synced(zk_replica_t *replica, bool is_complete);
 
+/* The number of clients that are in a reconnect loop on this server. */
+int32_t zk_stuck_clients_count(const zk_replica_t *replica);
+/* One warning for each cause of such loops, in the arena of REPLICA.  They name the client and the path only as far as
+ * `top` would for VIEWER, which is NULL for a caller who may not run `top`. */
+struct zk_survey_task;
+zk_health_finding_vector_t zk_stuck_clients_findings(zk_replica_t *replica, const struct zk_survey_task *viewer);
+
 #endif

@@ -11,6 +11,7 @@ typedef struct zk_health_request {
     bool may_name_znodes; /* the caller is an operator, not the console */
     int64_t received_ms;
     zk_health_question_t question;
+    zk_health_finding_vector_t findings; /* of the replica, to be included in the report */
 } zk_health_request_t;
 
 /* Append a health_answer to OUT, or return false to be called again with the next tick. */

@@ -50,7 +50,7 @@ void zk_replica_set_certified(zk_replica_t *replica, zk_certified_t certified)
     replica->options.certified = certified;
 }
 
-static bool admits(zk_survey_task_t *task)
+bool zk_survey_admits(zk_survey_task_t *task)
 {
     const zk_replica_t *replica = task->replica;
     zk_identities_t *anybody = zk_identities_for_address(zk_str(""));
@@ -147,7 +147,7 @@ int32_t zk_survey_task_check(zk_survey_task_t *task)
         return ZK_CODE_UNIMPLEMENTED;
     if (task->kind == ZK_SURVEY_HEALTH) /* not for sessions; the origin checks an operator's permission */
         return task->asker == NULL ? ZK_CODE_OK : ZK_CODE_NO_AUTH;
-    if (task->kind == ZK_SURVEY_STATE || admits(task))
+    if (task->kind == ZK_SURVEY_STATE || zk_survey_admits(task))
         return ZK_CODE_OK;
     task->argument = zk_reader(task->question->bytes, task->question->size);
     if (kind->refused != NULL)

@@ -41,6 +41,8 @@ void zk_survey_task_end(zk_survey_task_t *task);
 
 /* ---- for the kinds ---- */
 
+/* May the asker run `top` and the like?  Sets `is_administrator`. */
+bool zk_survey_admits(zk_survey_task_t *task);
 /* May the asker list the children of ZNODE? */
 bool zk_survey_may_read(const zk_survey_task_t *task, const zk_znode_t *znode);
 /* Could the asker find PATH by listing: may it read each znode above PATH?  If the parent is missing, it may have been

@@ -360,8 +360,8 @@ static void ask_others(zk_replica_t *replica, survey_t *survey, survey_job_t *jo
     note_neighbours(survey, &neighbours);
 }
 
-/* A health query carries the address of the operator whom the origin has admitted.  The console's query has no address,
- * because every visitor sees its result. */
+/* A health query carries the identities of the operator whom the origin has admitted.  The console's query has not even
+ * an address, because every visitor sees its result. */
 static zk_identities_t *health_identities(zk_replica_t *replica, const survey_t *survey)
 {
     const zk_replica_client_t *client =
@@ -369,7 +369,7 @@ static zk_identities_t *health_identities(zk_replica_t *replica, const survey_t 
 
     if (client == NULL || client->state == ZK_REPLICA_CLIENT_CLOSED)
         return zk_identities_for_address(zk_str(""));
-    return zk_identities_for_address(zk_identities_at(client->identities, 0).id);
+    return zk_identities_hold(client->identities);
 }
 
 /* CLIENT is NULL for a health query, which has no session. */

@@ -51,6 +51,7 @@ typedef struct zk_health_readings {
     int64_t wall_ms;
     int32_t highest_sequence;
     zk_str_t highest_sequence_path;
+    zk_health_finding_vector_t replica_findings;
     const zk_replica_t *replica; /* for the members that are joining; may be NULL */
 } zk_health_readings_t;
 

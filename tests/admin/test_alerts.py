@@ -10,10 +10,11 @@ import zlib
 from pathlib import Path
 
 import pytest
+from kazoo.client import KazooClient
 
 from archive import mounts
 from archive.keeper_stand_in import StandIn
-from harness import certificates, cleanup, data_files, web, wire as w
+from harness import certificates, cleanup, data_files, kazoo_client, web, wire as w
 from harness.client import Client
 from harness.disk import Disk
 from harness.ensemble import Ensemble
@@ -286,6 +287,18 @@ def a_client_has_an_outdated_password(build):
         Client(server).authenticate(b'super:outdated')
     assert 'passwords' not in problems(server)
     Client(server).authenticate(b'super:outdated')
+    yield server
+
+
+@trigger('ClientsAreStuck', 'warning', 'reconnect loop of 1 client,')
+def a_client_has_seen_a_zxid_from_before_a_reset(build):
+    server = standalone(build).start()
+    assert metric(server, 'paddock_stuck_clients') == 0
+    client = KazooClient(server.address)
+    cleanup.at_end(kazoo_client.disconnect, client)
+    client.last_zxid = 0x700000123
+    client.start_async()
+    wait_for(lambda: metric(server, 'paddock_stuck_clients') == 1, 'the metric')
     yield server
 
 

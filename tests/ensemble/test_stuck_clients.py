@@ -1,5 +1,6 @@
-"""Tests that a follower explains why a client loses its connection at every attempt, and that its advice works."""
+"""Tests that the log and `health` explain why a client keeps losing its connection, and that their advice works."""
 
+import contextlib
 import re
 
 import pytest
@@ -7,9 +8,10 @@ from kazoo.client import KazooClient
 from kazoo.exceptions import ConnectionLoss
 
 from ensemble import steps
-from harness import certificates, cleanup, kazoo_client, wire as w
-from harness.client import Client
+from harness import certificates, cleanup, kazoo_client, web, wire as w
+from harness.client import SUPER_AUTH, Client
 from harness.processes import run
+from harness.server import Server
 from harness.waiting import wait_for
 from security.others import java_shell, kazoo_options
 
@@ -18,10 +20,25 @@ pytestmark = pytest.mark.apart('it chooses between plain and TLS itself')
 LIMIT = 20000
 
 
+def health(server, *options):
+    return run(server.kind, 'health', *options, server.config_path, code=None).stdout
+
+
+def wait_for_loop(server, pattern, *options):
+    line = r'(?m)^warning: .*reconnect loop of 1 client, last seen \d+ s ago: ' + pattern
+    wait_for(lambda: re.search(line, health(server, *options)), lambda: '%s in:\n%s' % (line, health(server, *options)))
+
+
+def create_long_list(client, path):
+    client.create(path)
+    client.do_all(w.CREATE, [w.create('%s/%s' % (path, 'n' * 200), flags=w.SEQUENTIAL)] * 100)
+
+
 class Route:
     """A follower, and the way in which clients connect to it."""
 
-    def __init__(self, follower, authority):
+    def __init__(self, follower, leader, authority):
+        self.leader = leader
         self.follower, self.authority = follower, authority
         self.port = follower.secure_port if authority else follower.port
         self.identity = 'x509:[^)]*CN=alice[^)]*' if authority else 'none'
@@ -40,6 +57,10 @@ class Route:
         line = r'WARN .* Client /127\.0\.0\.1:\d+ \(session %s, identity %s\) %s' % (session, self.identity, pattern)
         wait_for(lambda: re.search(line, self.follower.log()), lambda: '%s in:\n%s' % (line, self.follower.log()))
 
+    def wait_for_loop(self, session, pattern):
+        client = r'client /127\.0\.0\.1:\d+ \(session %s, identity %s\) ' % (session, self.identity)
+        wait_for_loop(self.leader, client + pattern)
+
 
 @pytest.fixture(scope='module')
 def routes(ours):
@@ -48,7 +69,7 @@ def routes(ours):
     ensemble = steps.patient([ours] * 3, cfg={'jute.maxbuffer': LIMIT})
     certificates.with_tls(ensemble[2], authority)
     ensemble.start(leader=3)
-    return {'plain': Route(ensemble[1], None), 'tls': Route(ensemble[2], authority)}
+    return {'plain': Route(ensemble[1], ensemble[3], None), 'tls': Route(ensemble[2], ensemble[3], authority)}
 
 
 @pytest.fixture(params=['plain', 'tls'])
@@ -63,6 +84,11 @@ def test_a_request_that_is_too_large(route):
         client.set(path, bytes(LIMIT))
     route.wait_for_warning(hex(session), 'was disconnected because its request is too large: setData %s, %d bytes, '
                            'jute.maxbuffer=%d. Send less' % (path, 20 + len(path) + LIMIT, LIMIT))
+    for _ in range(2):
+        wait_for(lambda: client.exists(path), 'a new connection', ignore=ConnectionLoss)
+        with pytest.raises(ConnectionLoss):
+            client.set(path, bytes(LIMIT))
+    route.wait_for_loop(hex(session), 'was disconnected .* setData %s, .*\n  Send less' % path)
     client.retry(client.exists, path)
     client.set(path, bytes(LIMIT // 2))
     assert client.client_id[0] == session
@@ -71,8 +97,7 @@ def test_a_request_that_is_too_large(route):
 def test_a_child_list_that_is_too_large(route, java):
     path, name = '/queue%d' % route.port, 'n' * 200
     with Client(route.follower) as client:
-        client.create(path)
-        client.do_all(w.CREATE, [w.create('%s/%s' % (path, name), flags=w.SEQUENTIAL)] * 100)
+        create_long_list(client, path)
     assert 'ConnectionLoss' in route.shell(LIMIT, 'ls', path)
     route.wait_for_warning(r'\w+', r'disconnected after a large response: getChildren2? %s, 214\d\d bytes, '
                            r'100 children. If that size exceeds jute.maxbuffer in the client, raise it' % path)
@@ -89,5 +114,46 @@ def test_a_zxid_from_before_a_reset(route):
     client.start_async()
     route.wait_for_warning('0x0', r'cannot connect because it has seen zxid %#x, and the leader has only reached \w+'
                            r'\. .* Restart the application, or restore' % seen)
+    route.wait_for_loop('0x0', 'cannot connect because it has seen zxid %#x, .*\n.* Restart the application' % seen)
     kazoo_client.disconnect(client)
     assert kazoo_client.connect(**route.kazoo_options).exists('/')
+
+
+def test_single_failures_and_strangers_are_healthy(ours):
+    server = Server(ours, {'jute.maxbuffer': LIMIT}).start()
+    client = Client(server)
+    create_long_list(client, '/queue')
+    for _ in range(4):
+        client.children('/queue')
+        with Client(server) as command:  # it exits without closing its session
+            command.children('/queue')
+        with pytest.raises(ConnectionError):
+            Client(server).set('/queue', bytes(LIMIT))
+        for greeting in b'', b'GET / HTTP/1.0\r\n\r\n', b'\x16\x03\x01\x02\x00\x01' + bytes(511):
+            with contextlib.closing(w.Conn(server.port)) as stranger:
+                stranger.send(greeting)
+    assert 'status: healthy' in health(server)
+
+
+def test_a_loop_shows_no_more_than_top(ours, tmp_path):
+    ensemble = steps.patient([ours] * 3, cfg={'jute.maxbuffer': LIMIT, 'maintenance.trustLocal': 'false'})
+    leader, follower = web.with_admin(ensemble[3]), ensemble[1]
+    ensemble.start(leader=3)
+    (tmp_path / 'auth').write_bytes(SUPER_AUTH)
+    admin = Client(leader).authenticate()
+    admin.create('/app')
+    create_long_list(admin, '/app/queue')
+    client = Client(follower).sync()
+    for _ in range(3):
+        client.children('/app/queue')
+        client.close()
+        client = client.renewed(follower)
+    named, cause = r'client /127\S+ \(session .*\)', ' disconnected after a large response: getChildren'
+    with_path, without_path = r' /app/queue, \d+ bytes, 100 children$', r', \d+ bytes$'
+    wait_for_loop(leader, named + cause + with_path)
+    wait_for(lambda: any(re.search('a client' + cause + without_path, problem['title'])
+                         for problem in web.ask(leader, '/api/v1/overview').json['problems']), 'the console')
+    for path, subject in ('/app', named), ('/', 'a client'):
+        admin.do(w.SET_ACL, w.set_acl(path, [(31, 'ip', '192.0.2.1')]))
+        wait_for_loop(leader, subject + cause + without_path)
+    wait_for_loop(leader, named + cause + with_path, '--auth', tmp_path / 'auth')

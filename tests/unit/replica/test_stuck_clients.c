@@ -4,8 +4,9 @@
 #include <string.h>
 
 #include "lib/texts.h"
+#include "replica/stuck_clients.h"
 
-enum { LIMIT = 200, CHILDREN = 30, LOG_INTERVAL_MS = 10000 };
+enum { LIMIT = 200, CHILDREN = 30, LOG_INTERVAL_MS = 10000, FORGET_MS = 240000, RECORDS_MAX = 64 };
 
 #define SET_DATA "\0\0\0\1\0\0\0\5"
 #define TEXT(literal) zk_str_n(literal, sizeof(literal) - 1)
@@ -124,6 +125,35 @@ static void a_standalone_server_explains_a_client_that_is_ahead(void)
                               "zxid 0xabc, and this server has only reached 0x0."));
 }
 
+static void connect_ahead(int64_t zxid)
+{
+    client_t *client = client_open();
+
+    client_send_connect(client, 0, NULL, 10000, zxid);
+    client_hang_up(client);
+}
+
+static void a_loop_begins_with_the_third_attempt_and_is_forgotten(void)
+{
+    for (int i = 0; i < 3; i++) {
+        CU_ASSERT_EQUAL(zk_stuck_clients_count(fixture_replica()), 0);
+        connect_ahead(0xabc);
+        fixture_pass(FORGET_MS - 1000);
+    }
+    CU_ASSERT_EQUAL(zk_stuck_clients_count(fixture_replica()), 1);
+    fixture_pass(1000);
+    CU_ASSERT_EQUAL(zk_stuck_clients_count(fixture_replica()), 0);
+    connect_ahead(0xabc);
+    CU_ASSERT_EQUAL(zk_stuck_clients_count(fixture_replica()), 0);
+}
+
+static void more_clients_than_records_still_show_loops(void)
+{
+    for (int i = 0; i < 3 * (RECORDS_MAX + 1); i++)
+        connect_ahead(0xabc + i % (RECORDS_MAX + 1));
+    CU_ASSERT_EQUAL(zk_stuck_clients_count(fixture_replica()), RECORDS_MAX);
+}
+
 static const zk_test_t tests[] = {
     {"a request is described from any beginning", a_request_is_described_from_any_beginning},
     {"a connection without a session is ignored", a_connection_without_a_session_is_ignored},
@@ -133,6 +163,8 @@ static const zk_test_t tests[] = {
     {"a client that closes its session is not stuck", a_client_that_closes_its_session_is_not_stuck},
     {"a client that disconnects later is not stuck", a_client_that_disconnects_later_is_not_stuck},
     {"a standalone server explains a client that is ahead", a_standalone_server_explains_a_client_that_is_ahead},
+    {"a loop begins with the third attempt and is forgotten", a_loop_begins_with_the_third_attempt_and_is_forgotten},
+    {"more clients than records still show loops", more_clients_than_records_still_show_loops},
     {NULL, NULL}};
 
 ZK_TEST_SUITE(suite_stuck_clients, "replica/stuck_clients", tests, setup, fixture_teardown);
