@@ -15,7 +15,7 @@ def assert_manual(folder):
     """Each page and picture of docs is there, with the alerts and the dashboard, and no link is dead."""
     source = Path(options.ROOT)
     names = [path.relative_to(source) for path in source.glob('docs/**/*.*') if path.suffix not in ('.py', '.pyc')]
-    names += ['conf/monitoring/alerts.yml', 'conf/monitoring/dashboard.json']
+    names += ['conf/monitoring/alerts.yml', 'conf/monitoring/backup-alerts.yml', 'conf/monitoring/dashboard.json']
     assert Path('docs/windows.md') in names
     assert [name for name in ['README.md', *names] if not (folder / 'manual' / name).is_file()] == []
     links = [(page, target) for page in folder.glob('manual/**/*.md')

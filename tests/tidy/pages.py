@@ -67,7 +67,7 @@ def check_links(checkout: Path, path: Path, text: str) -> list[tuple[int, str]]:
 
 def messages(path: Path, text: str) -> list[tuple[int, str]]:
     """(line, text) for each line of the alerts, or each string of a source file that names a page."""
-    if path.name == "alerts.yml":
+    if path.name.endswith("alerts.yml"):
         return list(enumerate(text.splitlines(), 1))
     if path.parts[0] != "src" or path.suffix not in (".c", ".h", ".def") or ".md" not in text:
         return []
