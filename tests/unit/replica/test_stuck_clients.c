@@ -9,7 +9,7 @@
 enum { LIMIT = 200, CHILDREN = 30, LOG_INTERVAL_MS = 10000, FORGET_MS = 240000, RECORDS_MAX = 64 };
 
 #define SET_DATA "\0\0\0\1\0\0\0\5"
-#define TEXT(literal) zk_str_n(literal, sizeof(literal) - 1)
+#define LITERAL(literal) zk_str_n(literal, sizeof(literal) - 1)
 
 static void setup(void)
 {
@@ -42,13 +42,13 @@ static void a_request_is_described_from_any_beginning(void)
 {
     char long_path[400] = SET_DATA;
 
-    CU_ASSERT_TRUE(explains(TEXT(""), "too large: unknown operation, 999 bytes, jute.maxbuffer=200."));
-    CU_ASSERT_TRUE(explains(TEXT(SET_DATA "\xff\xff\xff\xff/a"), ": setData, 999 bytes"));
-    CU_ASSERT_TRUE(explains(TEXT(SET_DATA "\0\0\0\2/avalue"), ": setData /a, 999 bytes"));
-    CU_ASSERT_TRUE(explains(TEXT(SET_DATA "\0\0\0\7/cut"), ": setData /cut..., 999 bytes"));
-    CU_ASSERT_TRUE(explains(TEXT(SET_DATA "\0\0\0\4/\n\0z"), ": setData /\\x0a\\x00z, 999 bytes"));
-    CU_ASSERT_TRUE(explains(TEXT("\0\0\0\1\0\0\0\x64\0\0\0\7/secret"), ": auth, 999 bytes"));
-    CU_ASSERT_TRUE(explains(TEXT("\0\0\0\1\0\0\0\x0e\0\0\0\1\0\xff\xff\xff\xff\0\0\0\2/m"),
+    CU_ASSERT_TRUE(explains(LITERAL(""), "too large: unknown operation, 999 bytes, jute.maxbuffer=200."));
+    CU_ASSERT_TRUE(explains(LITERAL(SET_DATA "\xff\xff\xff\xff/a"), ": setData, 999 bytes"));
+    CU_ASSERT_TRUE(explains(LITERAL(SET_DATA "\0\0\0\2/avalue"), ": setData /a, 999 bytes"));
+    CU_ASSERT_TRUE(explains(LITERAL(SET_DATA "\0\0\0\7/cut"), ": setData /cut..., 999 bytes"));
+    CU_ASSERT_TRUE(explains(LITERAL(SET_DATA "\0\0\0\4/\n\0z"), ": setData /\\x0a\\x00z, 999 bytes"));
+    CU_ASSERT_TRUE(explains(LITERAL("\0\0\0\1\0\0\0\x64\0\0\0\7/secret"), ": auth, 999 bytes"));
+    CU_ASSERT_TRUE(explains(LITERAL("\0\0\0\1\0\0\0\x0e\0\0\0\1\0\xff\xff\xff\xff\0\0\0\2/m"),
                             ": multi starting with /m, 999 bytes"));
     zk_put_u32(long_path + 8, sizeof(long_path) - 12);
     memset(long_path + 12, '/', sizeof(long_path) - 12);
@@ -57,16 +57,16 @@ static void a_request_is_described_from_any_beginning(void)
 
 static void a_connection_without_a_session_is_ignored(void)
 {
-    send_oversized(client_open(), TEXT(SET_DATA));
+    send_oversized(client_open(), LITERAL(SET_DATA));
     CU_ASSERT_FALSE(has_logged("too large"));
 }
 
 static void warnings_are_rate_limited(void)
 {
-    send_oversized(client_connect(), TEXT(SET_DATA "\0\0\0\2/a"));
-    send_oversized(client_connect(), TEXT(SET_DATA "\0\0\0\2/b"));
+    send_oversized(client_connect(), LITERAL(SET_DATA "\0\0\0\2/a"));
+    send_oversized(client_connect(), LITERAL(SET_DATA "\0\0\0\2/b"));
     CU_ASSERT_FALSE(has_logged("/b"));
-    CU_ASSERT_TRUE(explains(TEXT(""), "(1 such lines left out)"));
+    CU_ASSERT_TRUE(explains(LITERAL(""), "(1 such lines left out)"));
 }
 
 static client_t *list_many_children(void)
