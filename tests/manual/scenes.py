@@ -318,6 +318,14 @@ def operations(reader, box):
 def troubleshooting(reader, box):
     standalone(box)
     assert 'zk_max_fsynctime' in reader.try_mention('echo mntr | nc HOST 2181 | grep fsynctime', HOST='zk1')
+    children = ''.join('create "/queue/%04d %s"\n' % (number, 'n' * 4000) for number in range(300))  # a list of 1.2 MB
+    box.run('zkcli -q >/dev/null', input='create /queue kept\n' + children)
+    for _ in 'full', 'empty':
+        reader.try_mention("""zkcli -q ls PATH | sed 's|.*|delete "PATH/&"|' | zkcli -q""", PATH='/queue')
+    assert box.run('zkcli -q ls /queue && zkcli -q get /queue').split() == ['kept']
+    box.run('zkcli -q >/dev/null', input=children)
+    reader.try_mention('zkcli deleteall PATH', PATH='/queue')
+    assert box.run('zkcli -q ls /').split() == ['zookeeper']
 
 
 @scene('client-limits.md')
