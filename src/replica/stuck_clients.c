@@ -14,6 +14,9 @@
  * An incident is logged at once, but only a client that repeats it is in a loop, which the health check reports.  Each
  * member counts for itself: a client that moves between members soon returns to each of them.
  *
+ * To warn before a loop begins, the member also remembers the child lists that clients have read at more than three
+ * quarters of the limit.  Each is measured again before it is reported, so the report ends when the list shrinks.
+ *
  * Facts: upstream ClientCnxnSocket.readLength, ZooKeeperServer.processConnectRequest. */
 #include "replica/stuck_clients.h"
 
@@ -37,6 +40,7 @@ enum {
     LOOP_INCIDENTS = 3,
     FORGET_MS = 4 * 60 * 1000, /* after a client's last incident */
     RECORDS_MAX = 64,
+    LISTS_MAX = 16,
     PATH_BYTES_MAX = 256,
     MULTI_HEADER_BYTES = 9
 };
@@ -63,24 +67,39 @@ typedef struct stuck_record {
     zk_stuck_incident_t last;
 } stuck_record_t;
 
+/* A child list that was large when a client read it. */
+typedef struct large_list {
+    zk_blob_t *path;        /* NULL: unused */
+    int64_t read_ms, bytes; /* of the last large response */
+    int64_t measured_pzxid; /* for which is_large is valid; -1: none */
+    bool is_large;
+} large_list_t;
+
 struct zk_stuck_clients {
+    large_list_t lists[LISTS_MAX];
     stuck_record_t records[RECORDS_MAX];
     zk_log_limit_t log_limits[CAUSES];
     zk_stuck_incident_t ahead; /* with is_syncing: the client that the sync will decide about */
     bool is_syncing;
 };
 
-void zk_stuck_clients_create(zk_replica_t *replica)
+int32_t zk_stuck_clients_response_limit(const zk_replica_t *replica)
 {
     int32_t limit = replica->options.frame_bytes_max;
 
+    return limit > 0 && limit < ZK_FRAME_BYTES_MAX_DEFAULT ? limit : ZK_FRAME_BYTES_MAX_DEFAULT;
+}
+
+void zk_stuck_clients_create(zk_replica_t *replica)
+{
     replica->stuck_clients = zk_calloc(1, sizeof(zk_stuck_clients_t));
-    replica->large_response_bytes =
-        limit > 0 && limit < ZK_FRAME_BYTES_MAX_DEFAULT ? limit : ZK_FRAME_BYTES_MAX_DEFAULT;
+    replica->large_response_bytes = (int64_t)zk_stuck_clients_response_limit(replica) * 3 / 4;
 }
 
 void zk_stuck_clients_destroy(zk_stuck_clients_t *stuck)
 {
+    for (int i = 0; stuck != NULL && i < LISTS_MAX; i++)
+        zk_blob_release(stuck->lists[i].path);
     zk_free(stuck);
 }
 
@@ -89,6 +108,18 @@ void zk_stuck_clients_destroy(zk_stuck_clients_t *stuck)
 static bool is_multi(int32_t type)
 {
     return type == ZK_OP_MULTI || type == ZK_OP_MULTI_READ;
+}
+
+/* Store PATH, unless it is not a path.  IS_PARTIAL: its end is missing. */
+static void set_path(zk_stuck_incident_t *incident, zk_str_t path, bool is_partial)
+{
+    bool is_long = zk_str_size(path) > PATH_BYTES_MAX;
+
+    if (path.length <= 0 || path.data[0] != '/')
+        return;
+    incident->path_bytes = is_long ? zk_utf8_boundary(path.data, PATH_BYTES_MAX) : zk_str_size(path);
+    incident->is_path_partial = is_partial || is_long;
+    memcpy(incident->path, path.data, incident->path_bytes);
 }
 
 static void describe_client(zk_buffer_t *text, const zk_sample_client_t *client)
@@ -253,9 +284,102 @@ static zk_health_finding_t describe_loops(zk_replica_t *replica, const zk_survey
                                  take_text(&help, replica->arena)};
 }
 
+/* ---- large child lists ---- */
+
+static zk_str_t path_of_list(const large_list_t *list)
+{
+    return zk_str_n((const char *)list->path->bytes, list->path->size);
+}
+
+/* If all entries are in use, replace the list that was read least recently. */
+static void remember_list(zk_replica_t *replica, zk_str_t path, int64_t bytes)
+{
+    large_list_t *lists = replica->stuck_clients->lists, *oldest = lists;
+
+    for (large_list_t *list = lists; list < lists + LISTS_MAX; list++) {
+        if (list->path != NULL && zk_str_equal(path_of_list(list), path)) {
+            list->read_ms = replica->mono_ms;
+            list->bytes = bytes;
+            return;
+        }
+        if (oldest->path != NULL && (list->path == NULL || list->read_ms < oldest->read_ms))
+            oldest = list;
+    }
+    zk_blob_release(oldest->path);
+    *oldest = (large_list_t){zk_blob_copy(path.data, zk_str_size(path)), replica->mono_ms, bytes, -1, false};
+}
+
+/* Measures only a list that has changed, and only up to the threshold. */
+static bool is_still_large(const zk_replica_t *replica, large_list_t *list)
+{
+    const zk_znode_t *parent = list->path != NULL ? zk_tree_find(replica->tree, path_of_list(list)) : NULL;
+    int64_t bytes = ZK_CHILD_LIST_FIXED_BYTES;
+
+    if (parent == NULL)
+        return false;
+    if (list->measured_pzxid == zk_znode_pzxid(parent))
+        return list->is_large;
+    for (const zk_znode_t *child = zk_znode_first_child(parent);
+         child != NULL && bytes <= replica->large_response_bytes; child = zk_znode_next_sibling(child))
+        bytes += ZK_CHILD_LIST_ENTRY_BYTES + zk_znode_name(child).length;
+    list->measured_pzxid = zk_znode_pzxid(parent);
+    list->is_large = bytes > replica->large_response_bytes;
+    return list->is_large;
+}
+
+/* The number of large lists.  *LARGEST receives the list with the largest response, or NULL. */
+static int32_t count_lists(const zk_replica_t *replica, const large_list_t **largest)
+{
+    large_list_t *lists = replica->stuck_clients->lists;
+    int32_t count = 0;
+
+    *largest = NULL;
+    for (large_list_t *list = lists; list < lists + LISTS_MAX; list++) {
+        if (!is_still_large(replica, list))
+            continue;
+        count++;
+        if (*largest == NULL || list->bytes > (*largest)->bytes)
+            *largest = list;
+    }
+    return count;
+}
+
+int32_t zk_stuck_clients_large_lists(const zk_replica_t *replica)
+{
+    const large_list_t *largest;
+
+    return count_lists(replica, &largest);
+}
+
+static zk_health_finding_t describe_lists(zk_replica_t *replica, const zk_survey_task_t *viewer, int32_t count,
+                                          const large_list_t *largest)
+{
+    zk_buffer_t title = ZK_BUFFER_INIT;
+
+    zk_buffer_printf(&title, "clients read %" PRId32 " child list%s above 75 %% of jute.maxbuffer (%" PRId32
+                     " bytes): the largest", count, count == 1 ? "" : "s", zk_stuck_clients_response_limit(replica));
+    if (viewer != NULL && zk_survey_may_list(viewer, path_of_list(largest))) {
+        zk_stuck_incident_t read = {.type = ZK_OP_GET_CHILDREN};
+
+        set_path(&read, path_of_list(largest), false);
+        zk_buffer_printf(&title, ",");
+        describe_path(&title, &read);
+        zk_buffer_printf(&title, ",");
+    }
+    zk_buffer_printf(&title, " had %" PRId64 " bytes when it was last read", largest->bytes);
+    return (zk_health_finding_t){ZK_HEALTH_NOTE, take_text(&title, replica->arena),
+                                 zk_str("A client cannot read a list that exceeds its jute.maxbuffer. Delete children, "
+                                        "or raise the limit in the clients. `zkcli du /` shows the lists.")};
+}
+
+/* ---- the health check ---- */
+
 zk_health_finding_vector_t zk_stuck_clients_findings(zk_replica_t *replica, const zk_survey_task_t *viewer)
 {
-    zk_health_finding_vector_t findings = {0, zk_arena_alloc(replica->arena, CAUSES * sizeof(zk_health_finding_t))};
+    zk_health_finding_vector_t findings = {0,
+                                           zk_arena_alloc(replica->arena, (CAUSES + 1) * sizeof(zk_health_finding_t))};
+    const large_list_t *largest;
+    int32_t lists = count_lists(replica, &largest);
 
     for (stuck_cause_t cause = CAUSE_LARGE_REQUEST; cause < CAUSES; cause++) {
         const zk_stuck_incident_t *latest;
@@ -264,6 +388,8 @@ zk_health_finding_vector_t zk_stuck_clients_findings(zk_replica_t *replica, cons
         if (latest != NULL)
             findings.items[findings.count++] = describe_loops(replica, viewer, count, latest);
     }
+    if (largest != NULL)
+        findings.items[findings.count++] = describe_lists(replica, viewer, lists, largest);
     return findings;
 }
 
@@ -290,18 +416,6 @@ static void begin_incident(zk_stuck_incident_t *incident, zk_replica_t *replica,
 {
     *incident = (zk_stuck_incident_t){.cause = cause, .mono_ms = replica->mono_ms, .type = ZK_OP_ERROR, .children = -1};
     zk_traffic_name_client(replica->traffic, &incident->client, client);
-}
-
-/* Store PATH, unless it is not a path.  IS_PARTIAL: its end is missing. */
-static void set_path(zk_stuck_incident_t *incident, zk_str_t path, bool is_partial)
-{
-    bool is_long = zk_str_size(path) > PATH_BYTES_MAX;
-
-    if (path.length <= 0 || path.data[0] != '/')
-        return;
-    incident->path_bytes = is_long ? zk_utf8_boundary(path.data, PATH_BYTES_MAX) : zk_str_size(path);
-    incident->is_path_partial = is_partial || is_long;
-    memcpy(incident->path, path.data, incident->path_bytes);
 }
 
 /* ---- large requests ---- */
@@ -351,6 +465,10 @@ void zk_stuck_clients_large_response(zk_replica_t *replica, zk_replica_client_t 
     zk_stuck_incident_t *incident;
 
     if (client->origin == ZK_ORIGIN_CONSOLE)
+        return;
+    if (parent != NULL && type != ZK_OP_CHILDREN_PAGE)
+        remember_list(replica, path, bytes);
+    if (bytes <= zk_stuck_clients_response_limit(replica))
         return;
     if (client->large_response == NULL)
         client->large_response = zk_malloc(sizeof(*incident));

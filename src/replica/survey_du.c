@@ -7,16 +7,19 @@
 
 #include "replica/ranking.h"
 #include "replica/replica_internal.h"
+#include "replica/stuck_clients.h"
 #include "tree/scan.h"
 #include "wire/codec.h"
 
-enum { ZNODE_COST = 2, ZNODES_AT_ONCE = 32 };
+enum { ZNODE_COST = 2, ZNODES_AT_ONCE = 32, LISTS_MAX = 10 };
 
 typedef struct du_level {
     const zk_znode_t *znode;
     size_t path_bytes;
     zk_du_sum_t sum;
     bool may_list;
+    bool is_visible; /* the asker may list it, and all levels above it */
+    int64_t children, list_bytes;
     int64_t largest;   /* the key of its largest child so far */
     zk_blob_t *mostly; /* the path of that child, or of what makes up most of it; NULL: none */
 } du_level_t;
@@ -30,7 +33,9 @@ typedef struct du_survey {
     zk_buffer_t levels; /* of du_level_t */
     zk_buffer_t path;   /* of the last level; "" for the root */
     zk_ranking_t rows;  /* of encoded du_rows in blobs */
-    size_t rows_bytes;
+    zk_ranking_t lists; /* the same, for large child lists */
+    int32_t lists_found;
+    size_t rows_bytes; /* of both rankings */
     int32_t children;
     zk_du_sum_t below; /* of all children */
     zk_buffer_t encoded;
@@ -55,7 +60,10 @@ void zk_du_end(void *state)
         zk_blob_release(last_level(du)->mostly);
     for (int32_t i = 0; i < du->rows.count; i++)
         zk_blob_release(du->rows.entries[i].item);
+    for (int32_t i = 0; i < du->lists.count; i++)
+        zk_blob_release(du->lists.entries[i].item);
     zk_ranking_free(&du->rows);
+    zk_ranking_free(&du->lists);
     zk_buffer_free(&du->levels);
     zk_buffer_free(&du->path);
     zk_buffer_free(&du->encoded);
@@ -69,25 +77,43 @@ static void add(zk_du_sum_t *to, const zk_du_sum_t *sum, int64_t sign)
     to->memory_bytes += sign * sum->memory_bytes;
 }
 
+static void rank(du_t *du, zk_ranking_t *ranking, const zk_du_row_t *row, int64_t key, int32_t number)
+{
+    zk_blob_t *blob;
+
+    if (!zk_ranking_admits(ranking, key, number) || du->rows_bytes > du->task->answer_bytes_max)
+        return;
+    zk_buffer_clear(&du->encoded);
+    zk_record_encode(&zk_record_du_row, row, &du->encoded);
+    blob = zk_blob_copy(du->encoded.data, zk_buffer_size(&du->encoded));
+    du->cost += ZNODE_COST + blob->size / ZK_READ_BYTES_PER_COST;
+    du->rows_bytes += blob->size;
+    blob = zk_ranking_add(ranking, (zk_ranked_t){key, number, blob});
+    du->rows_bytes -= blob != NULL ? blob->size : 0;
+    zk_blob_release(blob);
+}
+
+/* All children of LEVEL, which has the present path, are counted. */
+static void check_list(du_t *du, const du_level_t *level)
+{
+    zk_du_row_t row = {zk_str("/"), {level->children, level->list_bytes, 0}, ZK_STR_NULL};
+
+    if (!level->is_visible || level->list_bytes <= du->task->replica->large_response_bytes)
+        return;
+    if (level->path_bytes > 0)
+        row.path = zk_str_n((const char *)du->path.data, level->path_bytes);
+    rank(du, &du->lists, &row, level->list_bytes, ++du->lists_found);
+}
+
 /* LEVEL, with the present path, is a child of the top. */
 static void add_row(du_t *du, const du_level_t *level, int64_t key)
 {
     zk_du_row_t row = {zk_str_n((const char *)du->path.data, level->path_bytes), level->sum, ZK_STR_NULL};
-    zk_blob_t *blob;
 
     add(&du->below, &level->sum, 1);
-    if (!zk_ranking_admits(&du->rows, key, ++du->children) || du->rows_bytes > du->task->answer_bytes_max)
-        return;
     if (level->mostly != NULL)
         row.mostly = zk_str_n((const char *)level->mostly->bytes, level->mostly->size);
-    zk_buffer_clear(&du->encoded);
-    zk_record_encode(&zk_record_du_row, &row, &du->encoded);
-    blob = zk_blob_copy(du->encoded.data, zk_buffer_size(&du->encoded));
-    du->cost += ZNODE_COST + blob->size / ZK_READ_BYTES_PER_COST;
-    du->rows_bytes += blob->size;
-    blob = zk_ranking_add(&du->rows, (zk_ranked_t){key, du->children, blob});
-    du->rows_bytes -= blob != NULL ? blob->size : 0;
-    zk_blob_release(blob);
+    rank(du, &du->rows, &row, key, ++du->children);
 }
 
 /* All below the last level is counted: add it to the one above. */
@@ -96,6 +122,7 @@ static void leave(du_t *du)
     du_level_t level = *last_level(du), *parent;
     int64_t key = zk_du_sum_key(&level.sum, du->order);
 
+    check_list(du, &level);
     du->levels.length -= sizeof(du_level_t);
     parent = last_level(du);
     add(&parent->sum, &level.sum, 1);
@@ -118,10 +145,13 @@ static void leave(du_t *du)
 
 static void enter(du_t *du, const zk_znode_t *znode)
 {
+    const bool may_list = zk_znode_first_child(znode) != NULL && zk_survey_may_read(du->task, znode);
     const du_level_t level = {.znode = znode,
                            .path_bytes = zk_buffer_size(&du->path),
                            .sum = {1, (int64_t)zk_str_size(zk_znode_data(znode)), zk_znode_memory(znode)},
-                           .may_list = zk_znode_first_child(znode) != NULL && zk_survey_may_read(du->task, znode)};
+                           .may_list = may_list,
+                           .is_visible = may_list && (depth_of(du) == 0 || last_level(du)->is_visible),
+                           .list_bytes = ZK_CHILD_LIST_FIXED_BYTES};
 
     zk_buffer_append(&du->levels, &level, sizeof(level));
 }
@@ -136,6 +166,8 @@ static void visit(void *baton, const zk_znode_t *znode)
         return;
     while (depth_of(du) > 1 && last_level(du)->znode != parent)
         leave(du);
+    last_level(du)->children++;
+    last_level(du)->list_bytes += ZK_CHILD_LIST_ENTRY_BYTES + name.length;
     zk_buffer_append(&du->path, "/", 1);
     zk_write_raw(&du->path, name.data, zk_str_size(name));
     du->cost += zk_str_size(name) / ZK_READ_BYTES_PER_COST;
@@ -160,11 +192,21 @@ static zk_code_t begin(zk_survey_task_t *task)
     du->task = task;
     du->order = question.order;
     zk_ranking_init(&du->rows, question.limit);
+    zk_ranking_init(&du->lists, LISTS_MAX);
     if (question.path.length > 1)
         zk_write_raw(&du->path, question.path.data, zk_str_size(question.path));
     enter(du, top);
     du->scan = zk_scan_descendants(task->replica->tree, top, visit, du);
     return ZK_CODE_OK;
+}
+
+static void write_rows(const zk_ranking_t *ranking, zk_buffer_t *out)
+{
+    for (int32_t i = 0; i < ranking->count; i++) {
+        const zk_blob_t *blob = ranking->entries[i].item;
+
+        zk_buffer_append(out, blob->bytes, blob->size);
+    }
 }
 
 static void write_answer(du_t *du, zk_buffer_t *out)
@@ -181,11 +223,12 @@ static void write_answer(du_t *du, zk_buffer_t *out)
     }
     zk_record_encode(&zk_record_du_answer, &head, out);
     zk_put_u32(out->data + out->length - 4, (uint32_t)du->rows.count);
-    for (int32_t i = 0; i < du->rows.count; i++) {
-        const zk_blob_t *blob = du->rows.entries[i].item;
-
-        zk_buffer_append(out, blob->bytes, blob->size);
-    }
+    write_rows(&du->rows, out);
+    if (du->lists.count == 0)
+        return;
+    zk_write_int(out, zk_stuck_clients_response_limit(du->task->replica));
+    zk_write_int(out, du->lists.count);
+    write_rows(&du->lists, out);
 }
 
 zk_code_t zk_du_answer(zk_survey_task_t *task)
@@ -204,6 +247,7 @@ zk_code_t zk_du_answer(zk_survey_task_t *task)
         return ZK_CODE_OK;
     while (depth_of(du) > 1)
         leave(du);
+    check_list(du, last_level(du));
     write_answer(du, &task->answer);
     return ZK_CODE_OK;
 }

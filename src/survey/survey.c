@@ -17,13 +17,14 @@ static int compare_members(const void *left, const void *right)
 static zk_survey_member_t read_part(const zk_survey_part_t *part, const zk_record_desc_t *desc, zk_arena_t *arena)
 {
     zk_reader_t reader = zk_reader(part->answer.data, zk_str_size(part->answer));
-    zk_survey_member_t member = {part->sid, part->code, NULL};
+    zk_survey_member_t member = {.sid = part->sid, .code = part->code};
 
     if (part->code != ZK_CODE_OK)
         return member;
     member.answer = zk_arena_calloc(arena, 1, zk_record_struct_bytes(desc));
     if (!zk_record_decode(desc, member.answer, &reader, arena))
-        return (zk_survey_member_t){part->sid, ZK_CODE_MARSHALLING_ERROR, NULL};
+        return (zk_survey_member_t){.sid = part->sid, .code = ZK_CODE_MARSHALLING_ERROR};
+    member.rest = zk_str_n((const char *)reader.at, zk_reader_left(&reader));
     return member;
 }
 

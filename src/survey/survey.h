@@ -21,6 +21,7 @@ typedef struct zk_survey_member {
     int64_t sid;
     int32_t code; /* as in a survey_part */
     void *answer; /* the decoded record; NULL: it is missing, and `code` says why */
+    zk_str_t rest; /* the bytes after that record */
 } zk_survey_member_t;
 
 /* The first member is the server of the session, and has answered; the others follow by their ids. */

@@ -240,7 +240,7 @@ int32_t zk_survey_top(const zk_survey_asker_t *asker, const zk_top_question_t *q
         if (answer != NULL && is_possible(answer, question->limit))
             add_figures(&result->total, &answer->total);
         else if (answer != NULL)
-            *member = (zk_survey_member_t){member->sid, ZK_CODE_MARSHALLING_ERROR, NULL};
+            *member = (zk_survey_member_t){.sid = member->sid, .code = ZK_CODE_MARSHALLING_ERROR};
     }
     for (int subject = 0; subject < ZK_TOP_SUBJECTS; subject++)
         merge_table(result, subject, question->limit, asker->arena);

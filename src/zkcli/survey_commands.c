@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <apr_strings.h>
 
+#include "base/log.h"
 #include "cli/table.h"
 #include "client/requests.h"
 #include "survey/du.h"
@@ -267,6 +268,19 @@ static void print_du(zk_shell_t *shell, const zk_du_answer_t *answer)
     zk_table_end(&table, &shell->out);
 }
 
+static void warn_of_large_lists(zk_shell_t *shell, const zk_survey_du_t *result)
+{
+    for (int32_t i = 0; i < result->large_lists.count; i++) {
+        const zk_du_row_t *list = &result->large_lists.items[i];
+
+        zk_buffer_printf(&shell->err, "warning: the child list of ");
+        zk_log_escape(&shell->err, list->path.data, zk_str_size(list->path), false);
+        zk_buffer_printf(&shell->err, " has %" PRId64 " children and %" PRId64 " bytes; clients cannot read a list "
+                         "above their jute.maxbuffer, probably %" PRId32 "\n", list->sum.znodes, list->sum.bytes,
+                         result->limit_bytes);
+    }
+}
+
 int zk_cli_run_du(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
     zk_du_question_t question = {.path = zk_str(path_of(arguments))};
@@ -285,6 +299,7 @@ int zk_cli_run_du(zk_shell_t *shell, const zk_arguments_t *arguments)
         zk_json_end_line(&json);
     } else {
         print_du(shell, &result.answer);
+        warn_of_large_lists(shell, &result);
     }
     return ZK_CLI_OK;
 }

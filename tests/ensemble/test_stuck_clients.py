@@ -13,6 +13,7 @@ from harness.client import SUPER_AUTH, Client
 from harness.processes import run
 from harness.server import Server
 from harness.waiting import wait_for
+from incidents.stage import ask, zkcli
 from security.others import java_shell, kazoo_options
 
 pytestmark = pytest.mark.apart('it chooses between plain and TLS itself')
@@ -133,6 +134,36 @@ def test_single_failures_and_strangers_are_healthy(ours):
             with contextlib.closing(w.Conn(server.port)) as stranger:
                 stranger.send(greeting)
     assert 'status: healthy' in health(server)
+
+
+def test_a_large_child_list_is_shown_until_it_shrinks(build):
+    server = web.with_admin(Server(build.server, {'jute.maxbuffer': 25000, 'maintenance.trustLocal': 'false'})).start()
+    admin = Client(server).authenticate()
+    admin.create('/app')
+    create_long_list(admin, '/app/queue')
+
+    def du(*words):
+        return zkcli(build, server, 'du', *words)
+
+    def counts(number):
+        return '\npaddock_large_child_lists %d' % number in web.ask(server, '/metrics').text
+
+    assert counts(0) and 'child list' not in health(server)
+    for _ in range(3):  # below the limit, a disconnect is not an incident
+        names = admin.children('/app/queue')
+        admin.close()
+        admin = admin.renewed(server).authenticate()
+    report = health(server)
+    assert re.search(r'(?m)^note: .*1 child list above 75 % .* /app/queue, had 21420 bytes', report)
+    assert counts(1) and 'status: healthy' in report
+    assert 'the child list of /app/queue has 100 children and 21488 bytes' in du('/').stderr
+    assert ask(build, server, 'du', '/app/queue')['large_child_lists'] == [
+        {'path': '/app/queue', 'children': 100, 'bytes': 21488, 'limit_bytes': 25000}]
+    admin.do(w.SET_ACL, w.set_acl('/app', [(31, 'ip', '192.0.2.1')]))
+    assert 'the largest had 21420 bytes' in health(server) and not du('/').stderr
+    for name in names[:20]:
+        admin.delete('/app/queue/' + name)
+    assert counts(0) and 'child list' not in health(server) and not du('/app/queue').stderr
 
 
 def test_a_loop_shows_no_more_than_top(ours, tmp_path):
