@@ -319,9 +319,9 @@ static void new_servers_are_ahead(sim_t *sim, int variant)
     sim_block(sim, 1, 2, true);
     story_pass(sim, 100);
     stop(sim, '2');
+    expect_service(sim, "13");
     sim_block(sim, 1, 0, false);
     sim_block(sim, 1, 2, false);
-    expect_service(sim, "13");
     finish(sim, "123", "45");
 }
 
