@@ -207,8 +207,11 @@ apr_status_t zk_store_find_lost_logs(zk_store_t *store, apr_pool_t *scratch, zk_
         return refuse_empty_data_dir(store, logs[0].zxid, scratch, note);
     if (rv != APR_SUCCESS || snapshots == 0)
         return rv;
-    if (logs_count > 0 && store->separate && zk_owner_has_replaced_logs(store, scratch) && await_logs(store, scratch))
-        return APR_SUCCESS;
+    if (logs_count > 0 && store->separate && store->options.others_vote && zk_owner_has_replaced_logs(store, scratch)) {
+        store->lacks_logs = are_given_up(store, scratch);
+        if (store->lacks_logs || await_logs(store, scratch))
+            return APR_SUCCESS;
+    }
     if (logs_count > 0)
         return store->separate ? zk_owner_check_logs(store->snapshot_dir, store->log_dir, scratch, note) : APR_SUCCESS;
     is_renamed = were_renamed_by_other(store, files[snapshots - 1].zxid, scratch);

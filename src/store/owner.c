@@ -10,7 +10,7 @@
  *
  * A member that starts without its logs gives the log directory a new ID, and the snapshots take that ID only with a
  * leader's state.  Until then, the member gets its vote back with the old logs.  Afterwards those lack its latest
- * writes, so the snapshots remember their ID. */
+ * writes, so the snapshots remember the replacement, and no other log directory has a vote. */
 #include "store/owner.h"
 
 #include <string.h>
@@ -102,9 +102,9 @@ bool zk_owner_has_history(const char *dir, apr_pool_t *scratch)
 bool zk_owner_has_replaced_logs(const zk_store_t *store, apr_pool_t *scratch)
 {
     const zk_history_ids_t snapshots = read_history(store->snapshot_dir, scratch);
+    const int64_t logs_id = read_history(store->log_dir, scratch).id;
 
-    return snapshots.used_id != 0 && snapshots.used_id != snapshots.id &&
-           snapshots.used_id == read_history(store->log_dir, scratch).id;
+    return snapshots.used_id != 0 && snapshots.used_id != snapshots.id && logs_id != 0 && logs_id != snapshots.id;
 }
 
 apr_status_t zk_owner_adopt_log_dir(zk_store_t *store, apr_pool_t *scratch, zk_note_t *note)

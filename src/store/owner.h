@@ -15,7 +15,7 @@ void zk_owner_choose_history(zk_store_t *store, apr_pool_t *scratch);
 
 bool zk_owner_has_history(const char *dir, apr_pool_t *scratch);
 
-/* Is STORE's log directory the one that another has replaced? */
+/* Has STORE replaced a log directory, and is this not the replacement? */
 bool zk_owner_has_replaced_logs(const zk_store_t *store, apr_pool_t *scratch);
 
 /* Before STORE, which awaits its logs, installs a leader's snapshot: give up the former log directory. */

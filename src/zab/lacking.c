@@ -73,8 +73,8 @@ static void describe(lacking_text_t *text, int64_t sid, const zk_lacking_t *lack
     else if (lacking->held_zxid == ZK_HELD_UNKNOWN)
         add(text,
             "%sserver %" PRId64
-            " has no vote, because its data is damaged (how much it held is not "
-            "known)",
+            " has no vote, because its data is damaged, or its latest logs are missing "
+            "(how much it held is not known)",
             before, sid);
     else
         add(text,

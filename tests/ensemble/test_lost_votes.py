@@ -189,12 +189,16 @@ def test_log_volumes_that_are_late_on_all_members_lose_nothing(ours):
     assert stat_of(launch(ensemble, 1, 2).settle()[2], '/lost')
 
 
-def test_a_log_volume_that_returns_after_its_replacement_has_no_vote(ours):
+@pytest.mark.parametrize('is_replaced_twice', [False, True])
+def test_a_log_volume_that_returns_after_its_replacement_has_no_vote(ours, is_replaced_twice):
     ensemble = with_log_volumes(ours).start(leader=3)
     create(ensemble[1], '/first')
     same_tree(ensemble)
     ensemble[1].stop()
     unmount(ensemble[1])
+    if is_replaced_twice:
+        ensemble[1].start().stop()
+        shutil.rmtree(ensemble[1].cfg['dataLogDir'])
     acknowledge_without_server_2(ensemble)
     mount(ensemble[1])
     assert_election_waits_for_server_3(ensemble)
