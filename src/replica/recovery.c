@@ -241,6 +241,10 @@ static bool describe_ancestry(void *baton, int64_t from, zk_ancestry_t *ancestry
         ancestry->deleted--;
         if (stat.czxid >= from && (ancestry->oldest.zxid == 0 || stat.czxid < ancestry->oldest.zxid))
             ancestry->oldest = (zk_mark_t){stat.czxid, (uint32_t)stat.ctime};
+        if (zk_znode_kind(child, NULL) == ZK_ZNODE_EPHEMERAL)
+            ancestry->ephemerals++;
+        else if (ancestry->oldest_persistent.zxid == 0 || stat.czxid < ancestry->oldest_persistent.zxid)
+            ancestry->oldest_persistent = (zk_mark_t){stat.czxid, (uint32_t)stat.ctime};
     }
     return ancestry->deleted <= ancestry->created;
 }

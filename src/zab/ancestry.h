@@ -14,7 +14,8 @@
 /* The top-level znodes that clients have created. */
 typedef struct zk_ancestry {
     zk_mark_t oldest; /* czxid and the low bits of ctime; zxid 0: there is none */
-    uint32_t created, deleted;
+    zk_mark_t oldest_persistent; /* the same, without ephemerals */
+    uint32_t created, deleted, ephemerals;
     uint32_t znodes; /* of the whole tree */
     bool is_empty;   /* the tree has only the built-in znodes, and no client's data in them */
 } zk_ancestry_t;

@@ -9,7 +9,7 @@ import pytest
 
 from ensemble import steps
 from ensemble.steps import create, files_of, launch, stat_of
-from harness import web
+from harness import web, wire as w
 from harness.client import Client
 from harness.processes import run
 from harness.server import Server
@@ -280,6 +280,17 @@ def test_a_restored_member_joins_an_ensemble_that_has_deleted_all_its_znodes(bui
     client.create('/new')
     restore(build, backup, ensemble[3])
     assert Client(ensemble[3].start()).exists('/new')
+
+
+def test_a_restored_member_joins_an_ensemble_whose_oldest_znode_is_ephemeral(build, ensemble):
+    client, backup = Client(ensemble[1]), ensemble.home + '/backup.gz'
+    client.create('/controller', flags=w.EPHEMERAL)
+    client.create('/app')
+    run(build.cli, '-server', ensemble[1].address, 'backup', backup)
+    follower = next(member for member in ensemble.followers() if member.sid != 1)
+    follower.stop()
+    restore(build, backup, follower)
+    assert Client(follower.start()).exists('/controller')
 
 
 def test_the_advice_on_going_back_to_a_backup_restores_it(build, ensemble):
