@@ -137,7 +137,7 @@ static bool is_other_program(const char *folder, const char *name, apr_pool_t *s
     (void)folder;
     (void)scratch;
     return matches("*.exe", name) && !matches("zk*", name) && !matches("uninstall.exe", name) &&
-           !matches("paddock-*", name);
+           !matches("paddock-*", name) && !matches("rclone.exe", name); /* backup-job runs it */
 }
 
 static bool has_other_program(const char *folder, const char *name, apr_pool_t *scratch)
