@@ -178,6 +178,8 @@ def test_a_loop_shows_no_more_than_top(ours, tmp_path):
     for _ in range(3):
         client.children('/app/queue')
         client.close()
+        # With I/O threads, the renewal could overtake the disconnect, which would then not count.
+        wait_for(lambda: 'sid=%#x' % client.connected.session not in follower.word('cons'), 'the disconnect')
         client = client.renewed(follower)
     named, cause = r'client /127\S+ \(session .*\)', ' disconnected after a large response: getChildren'
     with_path, without_path = r' /app/queue, \d+ bytes, 100 children$', r', \d+ bytes$'
