@@ -76,13 +76,29 @@ zk_health_t *zk_operator_check_health(const zk_operator_t *op, bool uses_client_
     return collect(op, uses_client_ports, false);
 }
 
+/* Members name clients and paths only to an identity that may see them, so send the credential even if the check does
+ * not require it.  If the server rejects the credential, continue without it.  False: the connection is lost. */
+static bool offer_credential(zk_operator_t *op)
+{
+    zk_remote_list_t *remote = op->remote;
+    zk_note_t ignored;
+
+    if (op->credential == NULL || remote->credential != NULL)
+        return true;
+    zk_remote_list_authenticate(remote, op->credential);
+    if (zk_client_is_alive(remote->client))
+        return true;
+    remote->credential = NULL;
+    return zk_remote_list_open(remote, &ignored) == APR_SUCCESS && zk_operator_look(op);
+}
+
 int zk_health_command(zk_operator_t *op, const zk_operator_plan_t *plan)
 {
     static const int exit_codes[] = {[ZK_HEALTH_NOTE] = ZK_VERB_OK,
                                      [ZK_HEALTH_UNKNOWN] = ZK_VERB_UNDECIDED,
                                      [ZK_HEALTH_WARNING] = EXIT_WARNING,
                                      [ZK_HEALTH_CRITICAL] = ZK_VERB_FAILED};
-    zk_health_t *health = collect(op, true, true);
+    zk_health_t *health = offer_credential(op) ? collect(op, true, true) : NULL;
     zk_buffer_t out = ZK_BUFFER_INIT;
     zk_health_level_t level;
     const char *mismatch;
