@@ -354,10 +354,12 @@ int32_t zk_stuck_clients_large_lists(const zk_replica_t *replica)
 static zk_health_finding_t describe_lists(zk_replica_t *replica, const zk_survey_task_t *viewer, int32_t count,
                                           const large_list_t *largest)
 {
+    int32_t limit = zk_stuck_clients_response_limit(replica);
     zk_buffer_t title = ZK_BUFFER_INIT;
 
-    zk_buffer_printf(&title, "clients read %" PRId32 " child list%s above 75 %% of jute.maxbuffer (%" PRId32
-                     " bytes): the largest", count, count == 1 ? "" : "s", zk_stuck_clients_response_limit(replica));
+    zk_buffer_printf(&title, "clients read %" PRId32 " child list%s above 75 %% of %s jute.maxbuffer (%" PRId32
+                     " bytes): the largest", count, count == 1 ? "" : "s",
+                     limit == ZK_FRAME_BYTES_MAX_DEFAULT ? "the default" : "the server's", limit);
     if (viewer != NULL && zk_survey_may_list(viewer, path_of_list(largest))) {
         zk_stuck_incident_t read = {.type = ZK_OP_GET_CHILDREN};
 
@@ -368,8 +370,10 @@ static zk_health_finding_t describe_lists(zk_replica_t *replica, const zk_survey
     }
     zk_buffer_printf(&title, " had %" PRId64 " bytes when it was last read", largest->bytes);
     return (zk_health_finding_t){ZK_HEALTH_NOTE, take_text(&title, replica->arena),
-                                 zk_str("A client cannot read a list that exceeds its jute.maxbuffer. Delete children, "
-                                        "or raise the limit in the clients. `zkcli du /` shows the lists.")};
+                                 zk_str("A client cannot read a list that exceeds its own jute.maxbuffer. Delete "
+                                        "children to end this note; `zkcli du /` shows the lists. A higher limit in "
+                                        "the clients also protects them, but the note stays, because the server "
+                                        "cannot see their limit.")};
 }
 
 /* ---- the health check ---- */
