@@ -74,19 +74,20 @@ def test_kazoo_loses_its_lock_and_continues_with_a_new_session(build, command):
 @pytest.mark.long
 def test_curator_loses_its_lock_and_continues_with_a_new_session(build, command):
     accident = Accident(build, command)
-    curator = Dialogue(*compile_curator(), accident.server.address, LONG_MS)
-
-    def owner(path):
-        client = kazoo_client.connect(accident.server.address)
-        return [client.exists(f'{path}/{name}').ephemeralOwner for name in client.get_children(path)]
-
-    assert curator('try', 'mutex', '/early') == 1
-    session = owner('/early')
+    program = compile_curator()
+    first, second = (Dialogue(*program, accident.server.address, LONG_MS) for _ in range(2))
+    assert (first('try', 'mutex', '/early'), second('try', 'mutex', '/early')) == (1, 0)
     accident.save()
-    assert curator('try', 'mutex', '/late') == 1
+    assert (first('try', 'mutex', '/late'), second('try', 'mutex', '/late')) == (1, 0)
     accident.restore()
-    assert curator('try', 'mutex', '/early') == 1
-    assert owner('/early') != session
+    for contender in first, second:
+        wait_for(lambda one=contender: 'RECONNECTED' in one.words('states'), 'the reconnection')
+        # A holder stops at SUSPENDED, and would resume its work at a RECONNECTED that does not follow LOST.
+        assert contender.words('states')[:4] == ['CONNECTED', 'SUSPENDED', 'LOST', 'RECONNECTED']
+    for path in '/early', '/late':
+        assert (second('try', 'mutex', path), first('try', 'mutex', path)) == (1, 0)
+        second('release')
+        assert (first('try', 'mutex', path), second('try', 'mutex', path)) == (1, 0)
 
 
 @EACH_COMMAND

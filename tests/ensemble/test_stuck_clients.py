@@ -2,17 +2,22 @@
 
 import contextlib
 import re
+from pathlib import Path
+from subprocess import PIPE
+from unittest.mock import Mock
 
 import pytest
 from kazoo.client import KazooClient
 from kazoo.exceptions import ConnectionLoss
+from kazoo.retry import KazooRetry
 
 from ensemble import steps
 from harness import certificates, cleanup, kazoo_client, web, wire as w
 from harness.client import SUPER_AUTH, Client
-from harness.processes import run
-from harness.server import Server
-from harness.waiting import wait_for
+from harness.network import Hosts
+from harness.processes import environment, run, spawn
+from harness.server import SUPER_DIGEST, Server
+from harness.waiting import let_pass, wait_for
 from incidents.stage import ask, zkcli
 from security.others import java_shell, kazoo_options
 
@@ -21,8 +26,9 @@ pytestmark = pytest.mark.apart('it chooses between plain and TLS itself')
 LIMIT = 20000
 
 
-def health(server, *options):
-    return run(server.kind, 'health', *options, server.config_path, code=None).stdout
+def health(server, *options, **variables):
+    return run(*server.prefix, server.kind, 'health', *options, server.config_path, code=None,
+               env=environment(**variables)).stdout
 
 
 def wait_for_loop(server, pattern, *options):
@@ -45,14 +51,17 @@ class Route:
         self.identity = 'x509:[^)]*CN=alice[^)]*' if authority else 'none'
         self.kazoo_options = kazoo_options(authority, self.port) if authority else {'hosts': follower.address}
 
-    def shell(self, limit, *words):
-        """The output of ZooKeeper's shell with jute.maxbuffer=LIMIT."""
+    def shell_command(self, limit, *words):
+        """The command of ZooKeeper's shell with jute.maxbuffer=LIMIT."""
         properties = {'jute.maxbuffer': limit}
         if self.authority:
             properties.update(self.authority.settings('client', 'zookeeper.ssl.'), **{
                 'zookeeper.client.secure': 'true',
                 'zookeeper.clientCnxnSocket': 'org.apache.zookeeper.ClientCnxnSocketNetty'})
-        return run(*java_shell(self.port, properties, *words), merged=True, code=None).stdout
+        return java_shell(self.port, properties, *words)
+
+    def shell(self, limit, *words):
+        return run(*self.shell_command(limit, *words), merged=True, code=None).stdout
 
     def wait_for_warning(self, session, pattern):
         line = r'WARN .* Client /127\.0\.0\.1:\d+ \(session %s, identity %s\) %s' % (session, self.identity, pattern)
@@ -63,14 +72,35 @@ class Route:
         wait_for_loop(self.leader, client + pattern)
 
 
-@pytest.fixture(scope='module')
-def routes(ours):
+class Lister:
+    """A Java client with jute.maxbuffer=LIMIT that lists znodes in one session."""
+
+    def __init__(self, route, limit):
+        self.output = Path(cleanup.folder(), 'output')
+        self.process = spawn(*route.shell_command(limit), log=self.output, stdin=PIPE, bufsize=0)
+
+    def results(self):
+        return re.findall(r'(?m)ConnectionLoss for|^\[n', self.output.read_text())
+
+    def can_list(self, path):
+        count = len(self.results())
+        self.process.stdin.write(b'ls %s\n' % path.encode())
+        wait_for(lambda: len(self.results()) > count, self.output.read_text)
+        return self.results()[count] == '[n'
+
+
+def start_routes(ours):
     """Each has its own follower, because the warnings are rate-limited."""
     authority = certificates.make(cleanup.folder())
     ensemble = steps.patient([ours] * 3, cfg={'jute.maxbuffer': LIMIT})
     certificates.with_tls(ensemble[2], authority)
     ensemble.start(leader=3)
     return {'plain': Route(ensemble[1], ensemble[3], None), 'tls': Route(ensemble[2], ensemble[3], authority)}
+
+
+@pytest.fixture(scope='module')
+def routes(ours):
+    return start_routes(ours)
 
 
 @pytest.fixture(params=['plain', 'tls'])
@@ -104,6 +134,54 @@ def test_a_child_list_that_is_too_large(route, java):
                            r'100 children. If that size exceeds jute.maxbuffer in the client, raise it' % path)
     if not route.authority:  # Java takes seconds to start with TLS
         assert name in route.shell(2 * LIMIT, 'ls', path)
+
+
+@pytest.mark.long
+def test_each_cure_ends_the_loop_of_a_java_client(ours, java):
+    """Both routes share the four minutes for which the warning stays."""
+    routes, cured = start_routes(ours), []
+    leader = routes['plain'].leader
+    admin = Client(leader)
+    for name, route in routes.items():
+        path, stuck = '/' + name, Lister(route, LIMIT)
+        create_long_list(admin, path)
+        Client(route.follower).sync()
+        assert not any(stuck.can_list(path) for _ in range(5))
+        route.wait_for_loop(r'\w+', r'disconnected after a large response: getChildren2? %s, 214\d\d bytes, '
+                            r'100 children\n.* raise it there, or delete children' % path)
+        for child in admin.children(path)[:50]:
+            admin.delete(path + '/' + child)
+        create_long_list(admin, path + '-kept')
+        Client(route.follower).sync()
+        cured += [(stuck, path), (Lister(route, 2 * LIMIT), path + '-kept')]
+
+    def is_healthy():
+        let_pass(5)
+        assert all(lister.can_list(path) for lister, path in cured)
+        return 'status: healthy' in health(leader)
+
+    wait_for(is_healthy, lambda: health(leader), 300)
+
+
+@pytest.mark.root
+def test_a_client_that_meets_a_lagging_follower_is_healthy(ours):
+    hosts = Hosts(3)
+    ensemble = steps.patient([ours] * 3, cfg={'syncLimit': 600}, network=hosts).start(leader=3)
+    follower, leader = ensemble[1], ensemble[3]
+    hosts.cut(1, 3)
+    Client(leader).create('/new')
+    client = KazooClient(follower.address, connection_retry=KazooRetry(max_tries=-1, delay=0.05, backoff=1))
+    connect = client.handler.create_connection = Mock(wraps=client.handler.create_connection)
+    cleanup.at_end(kazoo_client.disconnect, client)
+    client.last_zxid = leader.zxid()
+    connected = client.start_async()
+    follower.wait_for_log('as it has seen zxid %#x' % client.last_zxid)
+    wait_for(lambda: connect.call_count > 4, 'more attempts than make a loop')
+    hosts.heal()
+    wait_for(connected.is_set, 'the connection')
+    assert client.exists('/new')
+    wait_for(lambda: 'status: healthy' in health(leader), lambda: health(leader))
+    assert 'cannot connect because' not in follower.log()
 
 
 def test_a_zxid_from_before_a_reset(route):
@@ -154,7 +232,8 @@ def test_a_large_child_list_is_shown_until_it_shrinks(build):
         admin.close()
         admin = admin.renewed(server).authenticate()
     report = health(server)
-    assert re.search(r'(?m)^note: .*1 child list above 75 % .* /app/queue, had 21420 bytes', report)
+    assert re.search(r'(?m)^note: .*1 child list above 75 % of the server.s jute.maxbuffer \(25000 bytes\)'
+                     r'.* /app/queue, had 21420 bytes', report)
     assert counts(1) and 'status: healthy' in report
     assert 'the child list of /app/queue has 100 children and 21488 bytes' in du('/').stderr
     assert ask(build, server, 'du', '/app/queue')['large_child_lists'] == [
@@ -164,6 +243,36 @@ def test_a_large_child_list_is_shown_until_it_shrinks(build):
     for name in names[:20]:
         admin.delete('/app/queue/' + name)
     assert counts(0) and 'child list' not in health(server) and not du('/app/queue').stderr
+
+
+def test_the_note_names_the_default_limit_if_that_of_the_server_is_higher(ours):
+    server = Server(ours, {'jute.maxbuffer': 4000000}).start()
+    client = Client(server)
+    client.create('/queue')
+    client.do_all(w.CREATE, [w.create('/queue/' + 'n' * 8000, flags=w.SEQUENTIAL)] * 100)
+    client.children('/queue')
+    assert 'above 75 % of the default jute.maxbuffer (1048575 bytes)' in health(server)
+
+
+@pytest.mark.parametrize('has_users', [False, True])
+def test_health_sends_a_credential_that_it_does_not_need(ours, tmp_path, has_users):
+    """With a list of users, the server closes the connection after a wrong password."""
+    (tmp_path / 'users').write_text(SUPER_DIGEST.replace('super', 'app') + '\n')
+    cfg = {'enforce.auth.enabled': 'true', 'enforce.auth.schemes': 'digest', 'enforce.auth.digestUsers': tmp_path / 'users'}
+    server = Server(ours, {'jute.maxbuffer': LIMIT, **(cfg if has_users else {})}).start()
+    (tmp_path / 'auth').write_bytes(SUPER_AUTH)
+    client = Client(server).authenticate()
+    client.do(w.SET_ACL, w.set_acl('/', [(31, 'ip', '192.0.2.1')]))
+    for _ in range(3):
+        with pytest.raises(ConnectionError):
+            client.set('/secret', bytes(LIMIT))
+        client = client.renewed(server).authenticate()
+    hidden = 'a client was disconnected because its request is too large: setData, '
+    shown = r'client /127\S+ \(session .* setData /secret, '
+    wait_for_loop(server, hidden)
+    assert re.search(shown, health(server, '--auth', tmp_path / 'auth'))
+    assert re.search(shown, health(server, ZKSERVER_AUTH=SUPER_AUTH.decode()))
+    assert hidden in health(server, ZKSERVER_AUTH='super:wrong')
 
 
 def test_a_loop_shows_no_more_than_top(ours, tmp_path):

@@ -6,6 +6,8 @@ import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
@@ -64,6 +66,8 @@ public class Contender {
         int timeout = Integer.parseInt(arguments[1]);
         curator = CuratorFrameworkFactory.builder().connectString(arguments[0]).sessionTimeoutMs(timeout)
             .connectionTimeoutMs(timeout).retryPolicy(new RetryForever(100)).ensembleTracker(false).build();
+        List<String> states = new CopyOnWriteArrayList<>();
+        curator.getConnectionStateListenable().addListener((client, state) -> states.add(state.name()));
         curator.start();
         if (arguments.length > 2) {
             contend(arguments[2], Path.of(arguments[3]), arguments[4]);
@@ -73,7 +77,9 @@ public class Contender {
         for (String line; (line = input.readLine()) != null;) {
             String[] words = line.split(" ");
             boolean holds = false;
-            if (words[0].equals("release")) {
+            if (words[0].equals("states")) { // of the connection, since the start
+                System.out.print(String.join(" ", states) + " ");
+            } else if (words[0].equals("release")) {
                 held.close();
             } else if (words[1].equals("latch")) { // the first of the names as the latch sorts them leads
                 LeaderLatch latch = new LeaderLatch(curator, words[2], "curator");
