@@ -357,6 +357,22 @@ static const char *logged_by(const char *name)
     return zk_test_end_log();
 }
 
+static void a_reconfiguration_waits_until_it_is_submitted(void)
+{
+    zk_disk_thread_t *thread = start(open_store(zk_test_dir()));
+    zk_blob_t *record = error_record(1);
+    zk_disk_report_t *report;
+
+    zk_put_u32(record->bytes + 28, ZK_OP_RECONFIG);
+    zk_disk_thread_append(thread, record);
+    apr_sleep(apr_time_from_msec(100));
+    CU_ASSERT_PTR_NULL_FATAL(zk_disk_thread_report(thread));
+    report = wait_report(thread);
+    CU_ASSERT_EQUAL(report->zxid, 1);
+    zk_disk_report_free(report);
+    zk_disk_thread_stop(thread);
+}
+
 static void log_lines_contain_the_servers_number(void)
 {
     CU_ASSERT_PTR_NOT_NULL(strstr(logged_by("SyncThread:7"), "[SyncThread:7:"));
@@ -368,6 +384,7 @@ static const zk_test_t tests[] = {
     {"each record is reported once and in order", each_record_is_reported_once_and_in_order},
     {"short and long records reach the log unchanged and in order",
      short_and_long_records_reach_the_log_unchanged_and_in_order},
+    {"a reconfiguration waits until it is submitted", a_reconfiguration_waits_until_it_is_submitted},
     {"records appended before a stop are written", records_appended_before_a_stop_are_written},
     {"after a roll the next record begins a new file",
      after_a_roll_the_next_record_begins_a_new_file},
