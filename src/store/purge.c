@@ -59,18 +59,14 @@ typedef struct purge {
     zk_note_t *note;
 } purge_t;
 
-static bool is_same(const zk_verified_t *one, const zk_data_file_t *file)
-{
-    return one->zxid == file->zxid && one->bytes == file->bytes && one->mtime == file->mtime;
-}
-
 static bool is_remembered(const zk_store_t *store, const zk_data_file_t *file)
 {
-    size_t i;
+    for (size_t i = 0; store != NULL && i < ZK_STORE_VERIFIED_MAX; i++) {
+        const zk_verified_t *one = &store->verified[i];
 
-    for (i = 0; store != NULL && i < ZK_STORE_VERIFIED_MAX; i++)
-        if (is_same(&store->verified[i], file))
+        if (one->zxid == file->zxid && one->bytes == file->bytes && one->mtime == file->mtime)
             return true;
+    }
     return false;
 }
 

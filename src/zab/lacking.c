@@ -65,23 +65,13 @@ static void add(lacking_text_t *text, const char *format, ...)
 
 static void describe(lacking_text_t *text, int64_t sid, const zk_lacking_t *lacking)
 {
-    const char *before = text->used > 0 ? "; " : "";
-
+    add(text, "%sserver %" PRId64 " has no vote, because its data ", text->used > 0 ? "; " : "", sid);
     if (lacking->held_zxid == 0)
-        add(text, "%sserver %" PRId64 " has no vote, because its data directory is empty", before,
-            sid);
+        add(text, "directory is empty");
     else if (lacking->held_zxid == ZK_HELD_UNKNOWN)
-        add(text,
-            "%sserver %" PRId64
-            " has no vote, because its data is damaged, or its latest logs are missing "
-            "(how much it held is not known)",
-            before, sid);
+        add(text, "is damaged, or its latest logs are missing (how much it held is not known)");
     else
-        add(text,
-            "%sserver %" PRId64
-            " has no vote, because its data is damaged (it held transactions up "
-            "to 0x%" PRIx64 ")",
-            before, sid, (uint64_t)lacking->held_zxid);
+        add(text, "is damaged (it held transactions up to 0x%" PRIx64 ")", (uint64_t)lacking->held_zxid);
 }
 
 void zk_lacking_log(const zk_voters_t *voters, const bool *heard, const zk_lacking_t *lacking,
