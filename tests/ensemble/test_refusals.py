@@ -83,8 +83,7 @@ def test_earlier_copies_follow_the_original_that_has_purged_its_logs(ours, copie
     for sid in copies:
         shutil.copytree(files_of(ensemble[1]), files_of(ensemble[sid]))
     run_alone(ensemble[1], lambda client: [client.set('/app', b'new'), client.create('/app/new')])
-    last = snapshots(ensemble[1])[-1]
-    run_alone(ensemble[1], lambda _: wait_for(lambda: snapshots(ensemble[1])[-1] != last, 'the snapshot of the start'))
+    run_alone(ensemble[1], lambda _: wait_for(lambda: b'/app/new' in snapshots(ensemble[1])[-1].read_bytes(), 'the snapshot'))
     for file in logs(ensemble[1]) + snapshots(ensemble[1])[:-1]:
         file.unlink()
     (files_of(ensemble[1]) / 'paddock.zxid').unlink(missing_ok=True)
