@@ -1,4 +1,4 @@
-"""Converts the public C headers into the API reference, for generate.py.
+"""Converts Paddock's extensions in the public C headers into the API reference, for generate.py.
 
 A comment at the start of a line becomes text, and the declarations after it become a code block.
 """
@@ -9,6 +9,7 @@ from pathlib import Path
 
 COMMENT = re.compile(r"^/\*(.*?)\*/\n", re.M | re.S)
 SECTION = re.compile(r"[-=]{4} (.*?) [-=]{4}\s*(.*)", re.S)
+EXTENSIONS = "/* ==== Paddock extensions ===="
 BOILERPLATE = re.compile(r"^#ifdef __cplusplus\n.*\n#endif\n|^#(if|else|endif|include|define \w+$).*\n|ZOOAPI ", re.M)
 
 
@@ -29,20 +30,20 @@ def comment_as_markdown(comment: str) -> list[str]:
 
 
 def header_as_markdown(header: Path) -> list[str]:
-    """Returns the paragraphs for one header."""
+    """Returns the paragraphs for one header. Of ZooKeeper's header, only the section with the extensions counts."""
     source = re.sub(r"\A/\* \S+ -- ", "/* This header ", header.read_text(encoding="utf-8"))
-    parts = COMMENT.split(source)[1:]
+    start = source.index(EXTENSIONS) if header.parent.name == "zookeeper" else 0
+    parts = COMMENT.split(source[start:])[1:]
     paragraphs = [f"## {header.parent.name}/{header.name}"]
     for comment, code in zip(parts[::2], parts[1::2]):
         paragraphs += comment_as_markdown(comment)
         declarations = re.sub(r",\n {9,}(?=\w)", ",\n    ", BOILERPLATE.sub("", code)).strip()
-        if declarations and not declarations.startswith("#define ZOO_SOCKET_T_"):
+        if declarations:
             paragraphs.append(f"```c\n{declarations}\n```")
     return paragraphs
 
 
 def reference(include: Path) -> str:
     """Returns the reference of the headers in the include directory."""
-    headers = [include / "zookeeper/zookeeper.h", include / "zookeeper/zookeeper.jute.h",
-               *sorted(include.glob("paddock/*.h"))]
+    headers = [include / "zookeeper/zookeeper.h", *sorted(include.glob("paddock/*.h"))]
     return "\n\n".join(paragraph for header in headers for paragraph in header_as_markdown(header))
