@@ -16,7 +16,11 @@ from harness.waiting import wait_for
 pytestmark = pytest.mark.apart  # the archive and the audit log would share the traced directory
 
 
-def test_members_serve_reads_while_they_sync_a_server_list(ours):
+def has_logged(member, text):
+    return any(text in log.read_bytes() for log in Path(member.data_dir).glob('version-2/log.*'))
+
+
+def test_members_serve_reads_and_log_no_reconfiguration_while_they_sync_its_list(ours):
     ensemble = Reconfigurable([ours] * 2, cfg={'syncLimit': '7200'})
     disks = {member: Disk(member) for member in ensemble}
     leader = ensemble.start().leader()
@@ -29,8 +33,10 @@ def test_members_serve_reads_while_they_sync_a_server_list(ours):
         admin.send(w.request(1, w.RECONFIG, w.reconfig(ensemble.line(leader.sid))))
         wait_for(lambda: all(disk.trace() for disk in disks.values()), 'the sync of each directory, which does not hang')
         assert all(reader.exists('/') for reader in readers)
+        assert not any(has_logged(member, b':%d\n' % leader.port) for member in ensemble)
     ensemble.wait_for_list()
     for member, disk in disks.items():
+        assert has_logged(member, b':%d\n' % leader.port)
         config = Path(member.config_path)
         wait_for(lambda disk=disk: len(disk.trace()) >= 6, 'the last sync')
         directory, *files, rename, last = disk.trace()

@@ -293,12 +293,6 @@ void zk_server_use_servers(zk_server_t *server)
     (void)server;
 }
 
-void zk_server_sync_proposed_servers(zk_server_t *server, int64_t zxid)
-{
-    (void)server;
-    (void)zxid;
-}
-
 void zk_peers_unlisten(zk_peers_t *peers)
 {
     zk_buffer_printf(&lines, "peers_unlisten\n");
