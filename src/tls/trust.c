@@ -23,6 +23,7 @@
 
 enum {
     SETTINGS_INDEX = 0, /* of the data of a store: the one that OpenSSL leaves to the application */
+    PRESENTED_MAX = 10, /* as in Java */
     WEAK_LEVEL = 1,     /* OpenSSL's for keys of 80 bits, such as RSA with 1,024 */
     STRONG_BITS = 112   /* those of its next level */
 };
@@ -118,12 +119,22 @@ static int judge(int is_right, X509_STORE_CTX *check)
     return 1;
 }
 
+/* The search for issuers can verify a signature for each pair of certificates, so it gets only the first ones. */
 bool zk_tls_trust_verify(const SSL_CTX *context, X509_STORE_CTX *check)
 {
+    STACK_OF(X509) *presented = X509_STORE_CTX_get0_untrusted(check), *first = sk_X509_dup(presented);
+    bool is_trusted;
+
+    while (sk_X509_num(first) > PRESENTED_MAX)
+        (void)sk_X509_pop(first);
+    X509_STORE_CTX_set0_untrusted(check, first);
     X509_VERIFY_PARAM_set_auth_level(
         X509_STORE_CTX_get0_param(check),
         settings_of(check)->allows_weak ? WEAK_LEVEL : zk_tls_strength_level(context));
-    return X509_verify_cert(check) > 0;
+    is_trusted = X509_verify_cert(check) > 0;
+    X509_STORE_CTX_set0_untrusted(check, presented);
+    sk_X509_free(first);
+    return is_trusted;
 }
 
 /* ---- the trust store ---- */

@@ -287,6 +287,33 @@ static apr_status_t read_after_key_updates(int count)
     return rv;
 }
 
+static void one_read_does_not_take_all_padded_records(void)
+{
+    enum { RECORDS = 100, RECORDS_OF_ONE_READ = 10 };
+    zk_tls_settings_t client = test_settings(&test_certificates()->client);
+    zk_tls_settings_t server = test_settings(&test_certificates()->server);
+    size_t size, total = 0, most = 0;
+    char bytes[RECORDS];
+    SSL *ssl;
+
+    CU_ASSERT_TRUE_FATAL(test_connect(&client, &server));
+    ssl = ((zk_tls_side_t *)test_client.state)->ssl;
+    apr_socket_opt_set(test_server.socket, APR_SO_RCVBUF, 1 << 20); /* room for all records at once */
+    SSL_set_block_padding(ssl, SSL3_RT_MAX_PLAIN_LENGTH);
+    for (int round = 0, sent = 0; round < 10000 && total < RECORDS; round++) {
+        while (sent < RECORDS && SSL_write(ssl, "x", 1) == 1)
+            sent++;
+        apr_sleep(1000);
+        size = sizeof(bytes);
+        if (zk_stream_receive(&test_server, bytes, &size) != APR_SUCCESS)
+            continue;
+        total += size;
+        most = size > most ? size : most;
+    }
+    CU_ASSERT_EQUAL(total, RECORDS);
+    CU_ASSERT_TRUE(most <= RECORDS_OF_ONE_READ);
+}
+
 static void a_flood_of_key_updates_closes_the_connection(void)
 {
     zk_tls_settings_t client = test_settings(&test_certificates()->client);
@@ -462,6 +489,7 @@ static const zk_test_t tests[] = {
      the_certificate_of_a_client_may_have_to_be_for_its_address},
     {"a certificate for clients does not make a server",
      a_certificate_for_clients_does_not_make_a_server},
+    {"one read does not take all padded records", one_read_does_not_take_all_padded_records},
     {"a flood of key updates closes the connection", a_flood_of_key_updates_closes_the_connection},
     {"sides without a common version say so", sides_without_a_common_version_say_so},
     {"much data passes in both directions until the end",

@@ -244,6 +244,55 @@ static int count_named(int count)
     return named > 0 ? named : 0;
 }
 
+static void only_the_first_ten_certificates_of_a_peer_are_used(void)
+{
+    const zk_tls_pair_t root = issue(ZK_TLS_AUTHORITY, "root", 9, NULL);
+    const zk_tls_pair_t server = issue(ZK_TLS_SERVER, "zk", 9, &root);
+    zk_tls_pair_t issuer = root;
+    const char *chain = "";
+
+    for (int length = 2; length <= 11; length++) {
+        zk_tls_pair_t client;
+
+        issuer = issue(ZK_TLS_AUTHORITY, apr_itoa(zk_test_pool(), length), 9, &issuer);
+        chain = join(issuer.certificate, chain);
+        client = issue(ZK_TLS_CLIENT, "alice", 9, &issuer);
+        client.certificate = join(client.certificate, chain);
+        CU_ASSERT_EQUAL(connects(client, server, root.certificate), length <= 10);
+    }
+}
+
+/* PAIR with the extension NID set to VALUE, signed again by BY. */
+static zk_tls_pair_t with_extension(zk_tls_pair_t pair, zk_tls_pair_t by, int nid, const char *value)
+{
+    X509 *certificate = test_read_certificate(test_write("changed.crt", pair.certificate));
+    X509_EXTENSION *extension = X509V3_EXT_conf_nid(NULL, NULL, nid, value);
+
+    X509_EXTENSION_free(X509_delete_ext(certificate, X509_get_ext_by_NID(certificate, nid, -1)));
+    X509_add_ext(certificate, extension, -1);
+    i2d_re_X509_tbs(certificate, NULL); /* discards the cached encoding */
+    pair.certificate = test_pem(certificate, NULL);
+    X509_EXTENSION_free(extension);
+    X509_free(certificate);
+    return sign_again(pair, by, EVP_sha256(), 0, NULL);
+}
+
+static void a_rejection_names_the_usage_and_the_certificate_that_lacks_it(void)
+{
+    const zk_tls_pair_t root = issue(ZK_TLS_AUTHORITY, "root", 9, NULL);
+    const zk_tls_pair_t server = issue(ZK_TLS_SERVER, "zk", 9, &root);
+    const zk_tls_pair_t middle =
+        with_extension(issue(ZK_TLS_AUTHORITY, "middle", 9, &root), root, NID_ext_key_usage, "serverAuth");
+    zk_tls_pair_t alice = issue(ZK_TLS_CLIENT, "alice", 9, &middle);
+
+    alice.certificate = join(alice.certificate, middle.certificate);
+    CU_ASSERT_FALSE(connects(alice, server, root.certificate));
+    CU_ASSERT_PTR_NOT_NULL(strstr(test_server_failure(), "the CA 'CN=middle' may not issue"));
+    alice = with_extension(issue(ZK_TLS_CLIENT, "alice", 9, &root), root, NID_key_usage, "keyEncipherment");
+    CU_ASSERT_FALSE(connects(alice, server, root.certificate));
+    CU_ASSERT_PTR_NOT_NULL(strstr(test_server_failure(), "its key usage or Netscape certificate type forbids that"));
+}
+
 static void clients_are_told_all_authorities_or_none(void)
 {
     CU_ASSERT_EQUAL(count_named(101), 101);
@@ -277,6 +326,9 @@ static const zk_test_t tests[] = {
      weak_certificates_need_a_key_which_messages_name},
     {"weak issuers in a key store are rejected", weak_issuers_in_a_key_store_are_rejected},
     {"a trust anchor may be signed with SHA-1", a_trust_anchor_may_be_signed_with_sha1},
+    {"only the first ten certificates of a peer are used", only_the_first_ten_certificates_of_a_peer_are_used},
+    {"a rejection names the usage and the certificate that lacks it",
+     a_rejection_names_the_usage_and_the_certificate_that_lacks_it},
     {"clients are told all authorities or none", clients_are_told_all_authorities_or_none},
     {"of several keys the current one is shown", of_several_keys_the_current_one_is_shown},
     {NULL, NULL},
