@@ -198,9 +198,8 @@ static void grow64(zk_map64_t *map)
     map->moved_end = map->used;
 }
 
-static void rebuild64(zk_map64_t *map)
+static void rebuild64(zk_map64_t *map, uint32_t capacity)
 {
-    uint32_t capacity = next_capacity(map->capacity, map->live);
     uint32_t kept = 0;
     uint32_t i;
 
@@ -245,7 +244,7 @@ void *zk_map64_set(zk_map64_t *map, uint64_t key, void *value)
     if (map->used == map->capacity && map->capacity >= LARGE_CAPACITY && map->live > map->capacity / 2)
         grow64(map);
     else if (map->used == map->capacity)
-        rebuild64(map);
+        rebuild64(map, next_capacity(map->capacity, map->live));
     prepare64(map);
     map->entries[map->used].key = key;
     map->entries[map->used].value = value;
@@ -280,6 +279,15 @@ void *zk_map64_remove(zk_map64_t *map, uint64_t key)
     entry->value = NULL;
     map->live--;
     return value;
+}
+
+void zk_map64_shrink(zk_map64_t *map)
+{
+    if (map->live >= map->capacity / 4 || map->capacity <= FIRST_CAPACITY)
+        return;
+    while (map->old_entries != NULL)
+        move64(map);
+    rebuild64(map, map->capacity / 2);
 }
 
 zk_map64_entry_t *zk_map64_next(const zk_map64_t *map, uint32_t *cursor)

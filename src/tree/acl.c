@@ -20,6 +20,7 @@
 
 #include "base/map.h"
 #include "tree/acl_encoder.h"
+#include "tree/segments.h"
 #include "wire/opcode.h"
 
 #define BUCKETS_FIRST 64
@@ -27,10 +28,12 @@
  * times for the same znode, and a list can have tens of thousands of entries. */
 #define LONG_LIST 32
 
-enum { LIST_BYTES = 56 }; /* that malloc and the table add to a list */
+enum { LIST_BYTES = 56 };      /* that the allocators and the table add to a list */
+enum { FREE_SLOT_BYTES = 100 }; /* the gap that a list leaves in malloc's heap, and its part of the table */
 enum { ENCODED_SLOTS_MAX = 2048, ENCODED_BYTES_MAX = 1 << 20 }; /* in one step */
 
 struct zk_acl_table {
+    zk_segments_t *segments; /* NULL: entries come from malloc */
     zk_acl_list_t **slots; /* NULL where free */
     uint32_t slots_used;   /* slots ever used, the free ones included */
     uint32_t slots_capacity;
@@ -94,27 +97,36 @@ static zk_str_t copy_str(char **at, zk_str_t str)
     return copy;
 }
 
-/* A list with a copy of ACL: entries, then the text, in one piece of memory. */
-static zk_acl_list_t *create_list(const zk_acl_vector_t *acl, uint32_t hash)
+static size_t size_of_entries(const zk_acl_vector_t *acl)
 {
-    size_t entries = (size_t)acl->count * sizeof(zk_acl_t);
-    size_t text = 0;
-    zk_acl_list_t *list = zk_calloc(1, sizeof(*list));
-    char *at;
-    int32_t i;
+    size_t size = (size_t)acl->count * sizeof(zk_acl_t);
 
-    for (i = 0; i < acl->count; i++)
-        text += zk_str_size(acl->items[i].id.scheme) + zk_str_size(acl->items[i].id.id);
-    list->hash = hash;
-    list->acl.count = acl->count;
-    list->acl.items = zk_malloc(entries + text + 1);
-    at = (char *)list->acl.items + entries;
-    for (i = 0; i < acl->count; i++) {
-        list->acl.items[i].perms = acl->items[i].perms;
-        list->acl.items[i].id.scheme = copy_str(&at, acl->items[i].id.scheme);
-        list->acl.items[i].id.id = copy_str(&at, acl->items[i].id.id);
+    for (int32_t i = 0; i < acl->count; i++)
+        size += zk_str_size(acl->items[i].id.scheme) + zk_str_size(acl->items[i].id.id);
+    return size;
+}
+
+/* A copy of ACL for the list in SLOT: entries, then the text, in one piece of memory. */
+static zk_acl_vector_t copy_entries(zk_acl_table_t *table, const zk_acl_vector_t *acl, uint32_t slot)
+{
+    size_t size = size_of_entries(acl) + 1;
+    zk_acl_t *items = table->segments != NULL ? zk_segments_alloc(table->segments, size, slot) : zk_malloc(size);
+    char *at = (char *)(items + acl->count);
+
+    for (int32_t i = 0; i < acl->count; i++) {
+        items[i].perms = acl->items[i].perms;
+        items[i].id.scheme = copy_str(&at, acl->items[i].id.scheme);
+        items[i].id.id = copy_str(&at, acl->items[i].id.id);
     }
-    return list;
+    return (zk_acl_vector_t){acl->count, items};
+}
+
+static void free_entries(zk_acl_table_t *table, zk_acl_t *items)
+{
+    if (table->segments != NULL)
+        zk_segments_free(table->segments, items);
+    else
+        zk_free(items);
 }
 
 static void encode_list(const zk_acl_list_t *list, zk_buffer_t *buffer)
@@ -134,8 +146,14 @@ static void encode_list(const zk_acl_list_t *list, zk_buffer_t *buffer)
 
 zk_acl_table_t *zk_acl_table_create(void)
 {
+    return zk_acl_table_create_in(NULL);
+}
+
+zk_acl_table_t *zk_acl_table_create_in(zk_segments_t *segments)
+{
     zk_acl_table_t *table = zk_calloc(1, sizeof(*table));
 
+    table->segments = segments;
     table->open_entry.perms = ZK_PERM_ALL;
     table->open_entry.id.scheme = zk_str("world");
     table->open_entry.id.id = zk_str("anyone");
@@ -152,10 +170,10 @@ zk_acl_table_t *zk_acl_table_create(void)
     return table;
 }
 
-static void free_list(zk_acl_list_t *list)
+static void free_list(zk_acl_table_t *table, zk_acl_list_t *list)
 {
     zk_identities_release(list->asked_by);
-    zk_free(list->acl.items);
+    free_entries(table, list->acl.items);
     zk_free(list);
 }
 
@@ -167,7 +185,7 @@ void zk_acl_table_destroy(zk_acl_table_t *table)
         return;
     for (i = 1; i < table->slots_used; i++)
         if (table->slots[i] != NULL)
-            free_list(table->slots[i]);
+            free_list(table, table->slots[i]);
     zk_map64_free(&table->by_loaded_id);
     zk_free(table->slots);
     zk_free(table->free_slots);
@@ -225,11 +243,7 @@ static bool lets_all_read(const zk_acl_vector_t *acl)
 
 static int64_t bytes_of(const zk_acl_list_t *list)
 {
-    size_t bytes = sizeof(*list) + LIST_BYTES + (size_t)list->acl.count * sizeof(zk_acl_t);
-
-    for (int32_t i = 0; i < list->acl.count; i++)
-        bytes += zk_str_size(list->acl.items[i].id.scheme) + zk_str_size(list->acl.items[i].id.id);
-    return (int64_t)bytes;
+    return (int64_t)(sizeof(*list) + LIST_BYTES + size_of_entries(&list->acl));
 }
 
 int64_t zk_acl_table_bytes(const zk_acl_table_t *table)
@@ -237,8 +251,26 @@ int64_t zk_acl_table_bytes(const zk_acl_table_t *table)
     return table->bytes;
 }
 
-static void take_slot(zk_acl_table_t *table, zk_acl_list_t *list)
+int64_t zk_acl_table_idle_bytes(const zk_acl_table_t *table)
 {
+    return (int64_t)table->free_count * FREE_SLOT_BYTES;
+}
+
+int64_t zk_acl_move(zk_acl_table_t *table, uint32_t slot)
+{
+    zk_acl_list_t *list = zk_acl_at(table, slot);
+    const zk_acl_vector_t old = list->acl;
+
+    list->acl = copy_entries(table, &old, slot);
+    free_entries(table, old.items);
+    return bytes_of(list);
+}
+
+/* Put a list with a copy of ACL into a free slot. */
+static zk_acl_list_t *create_list(zk_acl_table_t *table, const zk_acl_vector_t *acl, uint32_t hash)
+{
+    zk_acl_list_t *list = zk_calloc(1, sizeof(*list));
+
     if (table->free_count > 0) {
         list->slot = table->free_slots[--table->free_count];
     } else {
@@ -250,11 +282,14 @@ static void take_slot(zk_acl_table_t *table, zk_acl_list_t *list)
         list->slot = table->slots_used++;
     }
     table->slots[list->slot] = list;
+    list->acl = copy_entries(table, acl, list->slot);
+    list->hash = hash;
     list->id = ++table->last_id;
     list->hides = list->acl.count > 0 && !lets_all_read(&list->acl);
     list->references = 1;
     table->count++;
     table->bytes += bytes_of(list);
+    return list;
 }
 
 static void give_slot(zk_acl_table_t *table, uint32_t slot)
@@ -303,8 +338,7 @@ zk_acl_list_t *zk_acl_intern(zk_acl_table_t *table, const zk_acl_vector_t *acl)
         return zk_acl_hold(list);
     if (table->count > table->bucket_mask + table->split)
         split_bucket(table);
-    list = create_list(acl, hash);
-    take_slot(table, list);
+    list = create_list(table, acl, hash);
     add_to_bucket(table, list);
     return list;
 }
@@ -339,7 +373,7 @@ void zk_acl_release(zk_acl_table_t *table, zk_acl_list_t *list)
         if (list->slot >= encoder->slot && list->id <= encoder->last_id)
             encode_list(list, encoder->buffer);
     give_slot(table, list->slot);
-    free_list(list);
+    free_list(table, list);
 }
 
 /* ---- loading ---- */
@@ -362,10 +396,9 @@ static zk_acl_list_t *create_unknown(zk_acl_table_t *table)
 {
     zk_acl_t nothing = {0, {zk_str("world"), zk_str("anyone")}};
     zk_acl_vector_t acl = {1, &nothing};
-    zk_acl_list_t *list = create_list(&acl, 0);
+    zk_acl_list_t *list = create_list(table, &acl, 0);
 
     list->unknown = true;
-    take_slot(table, list);
     return list;
 }
 

@@ -31,7 +31,11 @@ typedef struct zk_acl_list {
 
 typedef struct zk_acl_table zk_acl_table_t;
 
+struct zk_segments;
+
 zk_acl_table_t *zk_acl_table_create(void);
+/* The entries of this table's lists are pieces of SEGMENTS, with the slot of the list as their owner. */
+zk_acl_table_t *zk_acl_table_create_in(struct zk_segments *segments);
 void zk_acl_table_destroy(zk_acl_table_t *table);
 
 /* Return the list equal to ACL (order matters; null vector means open), with one more reference for
@@ -63,6 +67,9 @@ void zk_acl_table_encode_marked(const zk_acl_table_t *table, int64_t zxid, zk_bu
 int64_t zk_acl_table_loaded_mark(const zk_acl_table_t *table);
 int32_t zk_acl_table_count(const zk_acl_table_t *table);
 int64_t zk_acl_table_bytes(const zk_acl_table_t *table); /* the memory of its lists */
+int64_t zk_acl_table_idle_bytes(const zk_acl_table_t *table); /* what freed lists leave, which only lists can use */
+/* Replace the entries of the list in SLOT with a copy.  Returns about the bytes that were copied. */
+int64_t zk_acl_move(zk_acl_table_t *table, uint32_t slot);
 /* Is a list equal to ACL in TABLE? */
 bool zk_acl_is_known(const zk_acl_table_t *table, const zk_acl_vector_t *acl);
 

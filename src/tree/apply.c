@@ -304,19 +304,22 @@ static size_t next_ephemerals(const zk_ephemeral_set_t *set, uint32_t *cursor, z
     return count;
 }
 
-/* Delete the ephemerals of SESSION_ID, oldest first; the set is freed with the last.
- * The cursor need not move, because removed entries leave holes before it. */
+/* Delete the ephemerals of SESSION_ID, oldest first; the set is freed with the last. */
 static void delete_ephemerals(zk_tree_t *tree, int64_t session_id, int64_t zxid)
 {
     zk_buffer_t text = ZK_BUFFER_INIT;
     zk_str_t paths[ZK_TREE_FETCH_MAX];
     const zk_ephemeral_set_t *set;
-    uint32_t cursor = 0;
+    uint32_t cursor = 0, capacity = 0;
     size_t i;
 
     while ((set = zk_map64_get(&tree->owners, (uint64_t)session_id)) != NULL) {
-        size_t count = next_ephemerals(set, &cursor, &text, paths);
+        size_t count;
 
+        if (set->znodes.capacity != capacity) /* the set has shrunk, and the holes before the cursor are gone */
+            cursor = 0;
+        capacity = set->znodes.capacity;
+        count = next_ephemerals(set, &cursor, &text, paths);
         ZK_ASSERT(count > 0);
         fetch_for_deletion(tree, paths, count);
         for (i = 0; i < count; i++)

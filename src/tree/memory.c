@@ -1,7 +1,8 @@
 /* memory.c -- measures the memory of the znodes, and keeps it within its bound by compaction.
  *
  * Cells are compacted in two passes over the slots.  The first fills the gaps in pages, and the second empties the
- * blocks that are no longer needed.  Segments are emptied one at a time.  Neither needs more than one new segment.
+ * blocks that are no longer needed.  Segments, of znodes or of ACLs, are emptied one at a time.  Neither needs more
+ * than one new segment.
  *
  * Normally the server compacts in short steps between requests.  It can fall behind, and takes no steps during a
  * replay.  So an operation that takes the tree an eighth above its limit compacts the tree itself.  Segments then cost
@@ -17,7 +18,7 @@ enum {
     SEGMENT_GAPS_BYTES = 1024 * 1024,    /* less is not worth a compaction */
     TRIM_BYTES_MIN = 16 * 1024 * 1024,   /* of growth between two trims */
     SLOT_BYTES = sizeof(zk_znode_t) + 8, /* and its part of the index */
-    ENTRY_BYTES = 64                     /* in the map of a session's ephemerals, or of the reaper */
+    ENTRY_BYTES = 96                     /* in the map of a session's ephemerals, or of the reaper */
 };
 
 static int64_t greater(int64_t a, int64_t b)
@@ -39,13 +40,19 @@ static int64_t used_bytes(const zk_tree_t *tree)
 /* The idle memory that only small znodes can use.  Slots never move, so a free one stays until a new znode takes it. */
 static int64_t small_idle_bytes(const zk_tree_t *tree)
 {
-    return zk_cells_idle_bytes(&tree->slab.bodies) + greater(tree->slab.used - zk_tree_count(tree), 0) * SLOT_BYTES;
+    return zk_cells_idle_bytes(&tree->slab.bodies) + greater(tree->slab.used - zk_tree_count(tree), 0) * SLOT_BYTES +
+           zk_acl_table_idle_bytes(tree->acls);
+}
+
+static int64_t segment_gap_bytes(const zk_tree_t *tree)
+{
+    return tree->slab.bodies.large.gap_bytes + tree->acl_segments.gap_bytes;
 }
 
 zk_tree_memory_t zk_tree_memory(const zk_tree_t *tree)
 {
     return (zk_tree_memory_t){.used_bytes = used_bytes(tree),
-                              .idle_bytes = small_idle_bytes(tree) + tree->slab.bodies.large.gap_bytes};
+                              .idle_bytes = small_idle_bytes(tree) + segment_gap_bytes(tree)};
 }
 
 int64_t zk_znode_memory(const zk_znode_t *znode)
@@ -106,9 +113,8 @@ static void compact_cells(zk_tree_t *tree)
 /* Are the gaps in segments more than the pieces divided by DIVISOR? */
 static bool segment_gaps_exceed(const zk_tree_t *tree, int divisor)
 {
-    const zk_segments_t *large = &tree->slab.bodies.large;
-
-    return (large->gap_bytes - SEGMENT_GAPS_BYTES) * divisor > large->live_bytes;
+    return (segment_gap_bytes(tree) - SEGMENT_GAPS_BYTES) * divisor >
+           tree->slab.bodies.large.live_bytes + tree->acl_segments.live_bytes;
 }
 
 /* Do gaps take the tree above its limit, by more than the limit divided by DIVISOR?  A tree that is larger than its
@@ -125,22 +131,33 @@ static bool is_above_limit(const zk_tree_t *tree, int divisor)
 /* The more gaps are tolerated, the less is copied to free them. */
 static bool segments_need_compaction(const zk_tree_t *tree)
 {
-    return segment_gaps_exceed(tree, 4) || (segment_gaps_exceed(tree, 32) && is_above_limit(tree, 16));
+    return (segment_gaps_exceed(tree, 4) && segment_gap_bytes(tree) > tree->bytes_max / 16) ||
+           (segment_gaps_exceed(tree, 32) && is_above_limit(tree, 16));
 }
 
+static int64_t move_piece(zk_tree_t *tree, uint32_t slot, const void *piece)
+{
+    zk_znode_t *znode = zk_znode_at(tree, slot);
+
+    znode->body = zk_body_move_large(zk_znode_cells(tree, znode), znode->body, piece);
+    return zk_body_memory(znode->body);
+}
+
+/* Takes the segments of znodes or those of ACLs, whichever have the larger share of gaps. */
 static void compact_segments(zk_tree_t *tree)
 {
-    zk_segments_t *large = &tree->slab.bodies.large;
+    zk_segments_t *large = &tree->slab.bodies.large, *acls = &tree->acl_segments;
+    const bool takes_acls = large->gap_bytes == 0 || (double)acls->gap_bytes * (double)large->live_bytes >
+                                                         (double)large->gap_bytes * (double)acls->live_bytes;
+    zk_segments_t *segments = takes_acls ? acls : large;
     int64_t moved_bytes = 0;
 
     do {
         uint32_t slot;
-        const void *piece = zk_segments_next_to_move(large, &slot);
-        zk_znode_t *znode = zk_znode_at(tree, slot);
+        const void *piece = zk_segments_next_to_move(segments, &slot);
 
-        znode->body = zk_body_move_large(zk_znode_cells(tree, znode), znode->body, piece);
-        moved_bytes += zk_body_memory(znode->body);
-    } while (moved_bytes < STEP_BYTES && large->emptied != NULL);
+        moved_bytes += takes_acls ? zk_acl_move(tree->acls, slot) : move_piece(tree, slot, piece);
+    } while (moved_bytes < STEP_BYTES && segments->emptied != NULL);
 }
 
 /* ---- both ---- */
@@ -158,7 +175,7 @@ void zk_tree_compact(zk_tree_t *tree)
         compact_segments(tree);
 }
 
-/* Buffers and ACLs leave free memory in malloc's heap, which a growing tree cannot use until the system has it back. */
+/* Buffers and maps leave free memory in malloc's heap, which a growing tree cannot use until the system has it back. */
 static void trim_heap_after_growth(zk_tree_t *tree, int64_t used)
 {
     if (used < tree->least_bytes)
@@ -174,7 +191,7 @@ void zk_tree_bound_memory(zk_tree_t *tree)
     const int64_t before = tree->held_bytes;
     zk_tree_memory_t memory;
 
-    while (segment_gaps_exceed(tree, 2))
+    while (tree->bytes_max <= 0 && segment_gaps_exceed(tree, 2))
         compact_segments(tree);
     if (tree->bytes_max <= 0)
         return;

@@ -94,6 +94,7 @@ static void disown(zk_tree_t *tree, zk_znode_t *znode)
     removed = zk_map64_remove(&set->znodes, zk_znode_slot(znode));
     ZK_ASSERT(removed == znode);
     tree->ephemerals_count--;
+    zk_map64_shrink(&set->znodes);
     if (zk_map64_count(&set->znodes) > 0)
         return;
     zk_map64_remove(&tree->owners, owner);
@@ -120,18 +121,20 @@ void zk_tree_add_session(zk_tree_t *tree, int64_t session_id)
 
 void zk_tree_remove_session(zk_tree_t *tree, int64_t session_id)
 {
-    const zk_ephemeral_set_t *set;
+    zk_ephemeral_set_t *set;
+    const zk_map64_entry_t *entry;
     uint32_t cursor = 0;
 
-    if (zk_map64_remove(&tree->ttl_like_sessions, (uint64_t)session_id) == NULL)
+    if (zk_map64_remove(&tree->ttl_like_sessions, (uint64_t)session_id) == NULL ||
+        (set = zk_map64_remove(&tree->owners, (uint64_t)session_id)) == NULL)
         return;
-    while ((set = zk_map64_get(&tree->owners, (uint64_t)session_id)) != NULL) {
-        zk_znode_t *znode = zk_map64_next(&set->znodes, &cursor)->value;
-
-        disown(tree, znode);
-        zk_map64_set(&tree->reaped, zk_znode_slot(znode), znode);
+    while ((entry = zk_map64_next(&set->znodes, &cursor)) != NULL) {
+        zk_map64_set(&tree->reaped, entry->key, entry->value);
+        tree->ephemerals_count--;
         tree->ttls_count++;
     }
+    zk_map64_free(&set->znodes);
+    zk_free(set);
 }
 
 /* ---- adding and removing znodes ---- */
@@ -181,6 +184,7 @@ static void account_out(zk_tree_t *tree, zk_znode_t *znode, zk_str_t path)
     } else if (kind != ZK_ZNODE_PERSISTENT) {
         removed = zk_map64_remove(&tree->reaped, zk_znode_slot(znode));
         ZK_ASSERT(removed == znode);
+        zk_map64_shrink(&tree->reaped);
     }
     tree->ttls_count -= kind == ZK_ZNODE_TTL;
     if (kind == ZK_ZNODE_TTL && tree->options.ttl_counts != NULL)
@@ -270,7 +274,7 @@ zk_tree_t *zk_tree_create(const zk_tree_options_t *options)
 
     if (options != NULL)
         tree->options = *options;
-    tree->acls = zk_acl_table_create();
+    tree->acls = zk_acl_table_create_in(&tree->acl_segments);
     root = ensure_open(tree, NULL, "");
     ensure_open(tree, ensure_open(tree, root, zookeeper_path), quota_path);
     zk_tree_ensure_config(tree);
@@ -321,6 +325,7 @@ void zk_tree_destroy(zk_tree_t *tree)
     clear(tree);
     zk_map64_free(&tree->ttl_like_sessions);
     zk_acl_table_destroy(tree->acls);
+    zk_segments_clear(&tree->acl_segments);
     zk_free(tree);
 }
 

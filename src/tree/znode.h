@@ -93,6 +93,7 @@ struct zk_tree {
     zk_tree_options_t options;
     zk_tree_listener_t listener;
     zk_acl_table_t *acls;
+    zk_segments_t acl_segments; /* have the entries of those lists */
     zk_znode_slab_t slab;
     zk_znode_index_t index;
     zk_znode_t *root; /* NULL between load_begin and the load of the root */

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/status.h"
+#include "tree/znode.h"
 #include "tree_fixture.h"
 
 enum {
@@ -140,12 +141,78 @@ static void the_slots_of_deleted_znodes_count_until_they_are_used_again(void)
     CU_ASSERT_EQUAL(zk_tree_counted_bytes(tree, SMALL_LIMIT_BYTES), zk_tree_memory(tree).used_bytes);
 }
 
+static void deletions_far_below_the_limit_cause_no_compaction(void)
+{
+    zk_tree_limit_memory(fixture_tree(), 64 * LIMIT_BYTES);
+    for (int i = 1; i <= 400; i++)
+        put(i, 50000);
+    for (int i = 1; i <= 400; i++)
+        if (i % 4 != 0)
+            remove_if_present(i);
+    CU_ASSERT_TRUE(zk_tree_memory(fixture_tree()).idle_bytes > 2 * zk_tree_memory(fixture_tree()).used_bytes);
+    CU_ASSERT_FALSE(zk_tree_needs_compaction(fixture_tree()));
+}
+
+/* An ACL that only the znode NUMBER has.  It is valid until the next call. */
+static zk_acl_vector_t acl_of(int number)
+{
+    static char id[2000];
+    static zk_acl_t entry;
+
+    snprintf(id, sizeof(id), "user:%01900d", number);
+    entry = (zk_acl_t){ZK_PERM_ALL, {zk_str("digest"), zk_str(id)}};
+    return (zk_acl_vector_t){1, &entry};
+}
+
+static void large_values_can_use_the_gaps_between_acls(void)
+{
+    enum { COUNT = 6000 };
+    int changed = 0;
+
+    for (int i = 0; i < COUNT; i++) {
+        put(i, 0);
+        apply(ZK_OP_SET_ACL, (zk_txn_body_t){.set_acl = {path_of(i), acl_of(i), 1}});
+    }
+    for (int i = 0; i < COUNT; i++)
+        if (i % 4 != 0)
+            remove_if_present(i);
+    CU_ASSERT_TRUE(zk_tree_memory(fixture_tree()).idle_bytes > 8 * MIB);
+    for (int i = COUNT; zk_tree_has_room(fixture_tree(), LIMIT_BYTES - MIB); i++)
+        put(i, 20000);
+    CU_ASSERT_TRUE(peak_bytes <= BOUND_BYTES);
+    for (int i = 0; i < COUNT; i += 4)
+        changed += !zk_str_equal(zk_znode_acl(zk_tree_find(fixture_tree(), path_of(i)))->acl.items[0].id.id,
+                                 acl_of(i).items[0].id.id);
+    CU_ASSERT_EQUAL(changed, 0);
+}
+
+static void the_maps_of_ephemerals_and_containers_shrink(void)
+{
+    enum { COUNT = 20000, KEPT = 200, SESSION = 7 };
+    const zk_ephemeral_set_t *set;
+
+    fixture_set_session(SESSION);
+    for (int i = 0; i < 2 * COUNT; i++)
+        (void)(i % 2 == 0 ? fixture_create_ephemeral : fixture_create_container)(path_of(i).data);
+    for (int i = 0; i < 2 * COUNT; i++)
+        if (i / 2 % (COUNT / KEPT) != 0)
+            remove_if_present(i);
+    set = zk_map64_get(&fixture_tree()->owners, SESSION);
+    CU_ASSERT_EQUAL_FATAL(zk_tree_ephemerals_count(fixture_tree()), KEPT);
+    CU_ASSERT_TRUE(set->znodes.capacity <= 4 * KEPT && fixture_tree()->reaped.capacity <= 4 * KEPT);
+    CU_ASSERT_EQUAL(fixture_close_session(NULL), ZK_CODE_OK); /* the set shrinks while it is walked */
+    CU_ASSERT_EQUAL(zk_tree_ephemerals_count(fixture_tree()), 0);
+}
+
 static const zk_test_t tests[] = {
     {"the bound holds without background steps", the_bound_holds_without_background_steps},
     {"gaps are freed without a limit", gaps_are_freed_without_a_limit},
     {"shared values outlast a compaction", shared_values_outlast_a_compaction},
     {"the slots of deleted znodes count until they are used again",
      the_slots_of_deleted_znodes_count_until_they_are_used_again},
+    {"deletions far below the limit cause no compaction", deletions_far_below_the_limit_cause_no_compaction},
+    {"large values can use the gaps between ACLs", large_values_can_use_the_gaps_between_acls},
+    {"the maps of ephemerals and containers shrink", the_maps_of_ephemerals_and_containers_shrink},
     {NULL, NULL}};
 
 ZK_TEST_SUITE(suite_segments, "tree/segments", tests, setup, tree_teardown);
