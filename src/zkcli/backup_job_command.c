@@ -4,6 +4,7 @@
  *   1. Nothing is deleted before the new backup is verified, stored, and listed at its location.
  *   2. Only files with the names of backup_name.h are deleted, and only if they are older than the new backup.
  *   3. A backup of an empty tree never causes the deletion of a backup with data. */
+#include <apr_env.h>
 #include <apr_strings.h>
 
 #include "base/file.h"
@@ -83,12 +84,18 @@ static void create_metric(job_run_t *job)
 static apr_status_t find_staging(job_run_t *job)
 {
     apr_array_header_t *names;
+    char *tmpdir;
     apr_status_t rv;
 
     job->staging = job->location;
     if (!job->location.is_remote)
         return zk_backup_location_list(&names, &job->location, &job->note);
     job->staging.is_remote = false;
+    /* APR would silently replace an unusable TMPDIR with /tmp, which may be in memory. */
+    if (apr_env_get(&tmpdir, "TMPDIR", job->shell->scratch) == APR_SUCCESS && *tmpdir != '\0') {
+        job->staging.path = tmpdir;
+        return APR_SUCCESS;
+    }
     rv = apr_temp_dir_get(&job->staging.path, job->shell->scratch);
     return rv == APR_SUCCESS ? rv : zk_note(&job->note, rv, "cannot find a temporary directory; set TMPDIR");
 }
@@ -99,6 +106,8 @@ static int download(job_run_t *job, const char *file)
     zk_shell_t *shell = job->shell;
     int32_t code;
 
+    if (!zk_cli_may_write_backup(shell, file, false))
+        return ZK_CLI_FAILED;
     if (!zk_client_wait_connected(shell->client, shell->options.timeout_ms) && zk_client_is_alive(shell->client)) {
         zk_note(&job->note, APR_SUCCESS, "no connection to '%s': %s", shell->connect,
                 zk_client_last_failure(shell->client)->text);

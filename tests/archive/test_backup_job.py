@@ -137,6 +137,26 @@ def test_any_serving_member_is_enough_and_none_is_a_failure(build, ours, out):
     assert files(out) == kept
 
 
+@pytest.mark.parametrize('response', [None, b''], ids=['closes, as without a quorum', 'does not respond'])
+def test_the_job_skips_a_first_member_that_does_not_serve(build, server, out, response):
+    """The client shuffles the list, so the member that it tries first becomes the bad one."""
+    def member(number):
+        def change(position, data):
+            tried.append(number)
+            return response if number == tried[0] else data
+        return Relay(server.port, change).address
+
+    tried = []
+    assert {Commands(build, member(1) + ',' + member(2)).new(out, before=['-timeout', 10000])} == files(out)
+    assert set(tried) == {1, 2}
+
+
+def test_a_connection_lost_during_the_download_fails_the_job(build, filled, out):
+    old, relay = plant(out, [named(1)]), Relay(filled.port, lambda position, data: data if position < 1000000 else None)
+    assert 'was lost' in Commands(build, relay.address).job('--keep', 1, out, code=1)
+    assert files(out) == old
+
+
 def test_protected_znodes_need_the_superuser_and_only_a_success_updates_the_metric(build, server, client, out):
     def last_success():
         return int(re.search(r'^paddock_backup_last_success_timestamp_seconds (\d+)$', metrics.read_text(), re.M)[1])
@@ -192,6 +212,11 @@ def test_a_missing_rclone_is_reported(zk, out):
     zk.env['PATH'] = str(out)
     assert 'cannot run rclone' in zk.job(REMOTE, code=1)
     assert files(zk.temporary) == set()
+
+
+def test_an_unusable_tmpdir_is_not_replaced(zk, out):
+    zk.env['TMPDIR'] = str(out / 'missing')
+    assert "cannot create '%s/missing/partial-" % out in zk.job(REMOTE, code=1)
 
 
 def test_fetch_does_not_fall_back_from_a_damaged_backup(build, zk, out):
