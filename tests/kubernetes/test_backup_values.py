@@ -50,7 +50,7 @@ def test_no_selector_of_the_servers_matches_the_job(render):
 @pytest.mark.parametrize('values, port, arguments, secrets', [
     (VOLUME, 2181, '--keep 14 /backups', {'zk-paddock-superuser'}),
     ({**VOLUME, 'backup.keep': 1000000, 'backup.schedule': '@daily'}, 2181, '--keep 1000000 /backups', {'zk-paddock-superuser'}),
-    ({**REMOTE, 'backup.keep': 0, 'backup.keepFor': '4w', 'backup.schedule': '5,35 */6 1-31 JAN-dec mon-5',
+    ({**REMOTE, 'backup.keep': 0, 'backup.keepFor': '4w', 'backup.schedule': '5,35 */6 7-08,9-31 JAN-dec mon-5',
       'tls.secret': 'zk-tls', 'superuser.existingSecret': 'mine'}, 2281, '--keep-for 4w store:backups/zk',
      {'mine', 'zk-tls', 'zk-rclone'})], ids=['volume', 'large count', 'remote'])
 def test_the_job_gets_all_servers_and_its_credentials_in_files(render, values, port, arguments, secrets):
@@ -71,6 +71,7 @@ def test_the_longest_release_name_fits_a_cron_job(render):
     ('backup.remote', '/backups', 'REMOTE:PATH'), ('backup.remote', 's3://me:hunter2@127.0.0.1/a', 'REMOTE:PATH'),
     ('backup.remote', 'store,pass=hunter2:a', 'REMOTE:PATH'), ('rclone.secret', '', 'needs rclone.secret'),
     ('backup.schedule', '0 3 * *', 'cron schedule'), ('backup.schedule', '0 24 * * *', 'cron schedule'),
+    ('backup.schedule', '0 1,22-2 * * *', 'reversed range 22-2'), ('backup.schedule', '0 3 * * Sat-Sun', 'range sat-sun'),
     ('backup.keep', -1, 'keep'), ('backup.keepFor', '30', 'keepFor'), ('backup.keepFor', '0d', 'keepFor'),
     ('backup.activeDeadlineSeconds', 0, 'activeDeadlineSeconds'), ('backup.retention', 3, 'retention')])
 def test_an_invalid_value_is_rejected(render, key, value, reason):

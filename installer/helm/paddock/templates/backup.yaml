@@ -17,6 +17,14 @@
 {{- if not (regexMatch (printf "^((?i:%s)|@(hourly|daily|midnight|weekly|monthly|yearly|annually))$" (join " +" $fields)) $backup.schedule) }}
 {{- fail "backup.schedule must be a cron schedule, such as \"0 3 * * *\" or @daily" }}
 {{- end }}
+{{- $numbers := dict "jan" 1 "feb" 2 "mar" 3 "apr" 4 "may" 5 "jun" 6 "jul" 7 "aug" 8 "sep" 9 "oct" 10 "nov" 11 "dec" 12
+  "sun" 0 "mon" 1 "tue" 2 "wed" 3 "thu" 4 "fri" 5 "sat" 6 }}
+{{- range regexFindAll "\\w+-\\w+" (lower $backup.schedule) -1 }}
+{{- $ends := split "-" . }}
+{{- if gt (dig $ends._0 (atoi $ends._0) $numbers) (dig $ends._1 (atoi $ends._1) $numbers) }}
+{{- fail (printf "backup.schedule has the reversed range %s: write a list instead, such as sat,sun or 22-23,0-2" .) }}
+{{- end }}
+{{- end }}
 {{- /* The certificate always covers the pods' names, but not necessarily the service's name. */}}
 {{- $servers := list }}
 {{- range until (max .Values.replicas 1 | int) }}
