@@ -9,10 +9,13 @@ CA bundle, at the paths that they have in that image.
 import base64
 import contextlib
 import http.client
+import http.server
 import itertools
 import os
 import re
 import signal
+import socketserver
+import ssl
 import threading
 import time
 from pathlib import Path
@@ -260,6 +263,17 @@ class JobPod(Pod):
             super()._finish()
 
 
+class LogRequest(http.server.BaseHTTPRequestHandler):
+    """The API server's request for `kubectl logs`: /containerLogs/NAMESPACE/POD/CONTAINER."""
+
+    def do_GET(self):
+        log = self.server.kubelet.log(*self.path.partition('?')[0].split('/')[3:]).encode()
+        self.send_response(200)
+        self.send_header('Content-Length', len(log))
+        self.end_headers()
+        self.wfile.write(log)
+
+
 class Kubelet(threading.Thread):
     """Plays the pods of NAMESPACE until the end of the test.
 
@@ -278,8 +292,21 @@ class Kubelet(threading.Thread):
         self.pods, self.jobs, self.held, self.faults, self.hooks = {}, {}, set(), [], []
         self.names, self.lock, self.halt = {API_NAME: API}, threading.Lock(), threading.Event()
         self._make_root(build)
+        self._register_node()
         cleanup.at_end(self._end)
         self.start()
+
+    def _register_node(self):
+        """The node has the name of the namespace, and serves only logs."""
+        tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        tls.load_cert_chain(self.cluster.authority.path('api.crt'), self.cluster.authority.path('api.key'))
+        logs = cleanup.enter(socketserver.TCPServer((API, 0), LogRequest))
+        logs.socket, logs.kubelet = tls.wrap_socket(logs.socket, server_side=True), self
+        threading.Thread(target=logs.serve_forever, daemon=True).start()
+        cleanup.at_end(logs.shutdown)
+        self.cluster.ask('POST', '/api/v1/nodes', {'metadata': {'name': self.namespace}, 'status': {
+            'addresses': [{'type': 'InternalIP', 'address': API}],
+            'daemonEndpoints': {'kubeletEndpoint': {'Port': logs.server_address[1]}}}})
 
     def _make_root(self, build):
         self.root = self.home / 'root'
@@ -338,7 +365,7 @@ class Kubelet(threading.Thread):
             if claim := volume.get('persistentVolumeClaim'):
                 self.volume_of(claim['claimName'])  # a pod is not scheduled before its claims exist
         self.cluster.ask('POST', '%s/pods/%s/binding' % (self.path, name),
-                         {'metadata': {'name': name}, 'target': {'name': 'node'}})
+                         {'metadata': {'name': name}, 'target': {'name': self.namespace}})
         is_job = item['spec']['restartPolicy'] == 'Never'
         pod = (JobPod if is_job else Pod)(self, item, min(free))
         pod.start()

@@ -7,6 +7,7 @@ import json
 import random
 import re
 import select
+import shutil
 import socket
 import socketserver
 import ssl
@@ -15,8 +16,9 @@ from pathlib import Path
 
 from harness import certificates, cleanup, kazoo_client
 from harness.load import Load
+from harness.processes import run
 from harness.waiting import PATIENCE, wait_for, wait_for_value
-from kubernetes.cluster import CHART
+from kubernetes.cluster import CHART, START_SECONDS
 from kubernetes.kubelet import Kubelet
 
 SET = 'zk-paddock'
@@ -66,6 +68,19 @@ class Release:
 
     def kubectl(self, *words, **arguments):
         return self.cluster.run('kubectl', '-n', self.namespace, *words, **arguments).stdout
+
+    def shell(self):
+        """Returns a directory with the unchanged chart, and a function that types a command there and returns its output.
+        The release's namespace is the current one."""
+        home = Path(cleanup.folder())
+        shutil.copytree(CHART, home / 'installer/helm/paddock')
+        env = {**self.cluster.env, 'KUBECONFIG': shutil.copy(self.cluster.env['KUBECONFIG'], home)}
+
+        def type_command(text):
+            return run('sh', '-c', text, cwd=home, env=env, seconds=START_SECONDS).stdout
+
+        type_command('kubectl config set-context --current --namespace ' + self.namespace)
+        return home, type_command
 
     def until(self, condition, what):
         def holds():

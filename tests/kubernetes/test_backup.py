@@ -12,6 +12,7 @@ from harness.processes import run
 from harness.server import Server
 from kubernetes.cluster import Cluster
 from kubernetes.release import SET, Release, Secret
+from manual.pages import Page, sections_of
 
 pytestmark = [pytest.mark.long, pytest.mark.root, pytest.mark.timeout(3600)]
 CRON_JOB = SET + '-backup'
@@ -156,6 +157,34 @@ def test_a_new_release_with_tls_starts_from_a_scheduled_backup_in_s3(build, rele
     release.helm('upgrade', '--reuse-values', '--set', 'restore.from=')
     release.settle(3)
     assert release.kubelet.pods == servers and not jobs(release)
+
+
+def test_the_manual_backs_up_to_s3_and_restores_as_typed(release):
+    sections = {heading: [command.text for command in commands]
+                for heading, commands in sections_of(Page('docs/kubernetes.md')).items()}
+    create_secret, enable, back_up = sections['Scheduled backups']
+    restore, show_log, unset = sections['Restore from a backup']
+    home, type_command = release.shell()
+    s3 = S3(address(HUB))
+    (home / 'rclone.conf').write_text(
+        Page('docs/backup.md').block('[store]').replace('https://s3.example.org', '%s:%d' % (s3.url, s3.port)))
+
+    type_command(sections['Install'][0])
+    write_tree(release)
+    for command in create_secret, enable, back_up:
+        type_command(command)
+    state, log = result(release, 'first-backup')
+    assert state == 'Complete', log
+    release[0].execute('zkcli', 'create', '/app/not-saved')
+    release.uninstall()
+
+    type_command(restore)
+    assert 'fetched %s/%s' % (REMOTE, backups(s3.bucket / 'zk')[-1].name) in type_command(show_log)
+    assert_served(release, 3, TREE)
+    servers, job = dict(release.kubelet.pods), restore_job(release)
+    type_command(unset)
+    release.settle(3)
+    assert release.kubelet.pods == servers and job not in [each['metadata']['name'] for each in jobs(release)]
 
 
 @pytest.fixture

@@ -18,6 +18,8 @@ DROP_INS = f'/etc/systemd/system/{TIMER}.d'
 
 @pytest.fixture(scope='module')
 def installed(booted):
+    """The accounts are created first, as for shared storage."""
+    type_commands(booted, [Page('docs/backup.md').block('sudo useradd').replace('sudo ', '')])
     booted.install()
     booted.cli('create /kept value')
     return booted
@@ -38,6 +40,11 @@ def backups(machine):
 def last_success(machine):
     """Reads the metric as an unprivileged user, like the node exporter."""
     return int(machine.user_says('cat /var/lib/paddock-backup/paddock-backup.prom').split()[-1])
+
+
+def test_the_package_keeps_the_accounts_that_the_manual_creates(machine):
+    enable_timer(machine)
+    assert machine.says(f'stat -c %u:%g /var/lib/paddock/default/version-2 {BACKUPS}/*').split() == ['401:401', '402:402']
 
 
 def test_the_timer_does_not_start_without_a_configuration(machine):

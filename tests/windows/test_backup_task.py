@@ -1,4 +1,4 @@
-"""Runs the command of the scheduled task in docs/windows.md directly, without schtasks and the Task Scheduler."""
+"""Runs the command of the scheduled task in docs/windows.md directly, because wine's schtasks rejects /sc."""
 
 import re
 from pathlib import Path
@@ -24,13 +24,13 @@ OLD = [f'paddock-202001{day:02}T000000.000Z.gz' for day in range(1, 15)]
 def test_the_command_of_the_scheduled_task_stores_and_prunes_backups(build, windows, folder):
     def start(command, code=0):
         """The Task Scheduler uses no shell, and starts in system32. An underscore stands for a space in a path."""
-        program, *words = (word.replace('_', ' ') for word in command.split())
-        return wine.run(program, '-server', server.address, *words, cwd=windows.drive_c / 'windows/system32', code=code,
-                        merged=True).stdout
+        words = (word.replace('_', ' ') for word in command.split())
+        return wine.run(*words, cwd=windows.drive_c / 'windows/system32', code=code, merged=True).stdout
 
     assert len(TO_STORE) <= TASK_LENGTH_MAX
-    drive, server = Path(folder), Server(build.server).start()
-    Client(server).create('/kept')
+    drive, server = Path(folder), Server(build.server)
+    server.port = 2181
+    Client(server.start()).create('/kept')
     Home(drive / 'Paddock').unpack(build)
     for name in 'secrets', 'my secrets':
         (drive / name).mkdir()
