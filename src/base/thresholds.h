@@ -21,7 +21,7 @@ enum {
 /* True if VALUE is so close to LIMIT that a warning is due.  A LIMIT of 0 or less means unlimited. */
 static inline bool zk_is_near_limit(int64_t value, int64_t limit)
 {
-    return limit > 0 && (double)value * 100 > (double)limit * ZK_THRESHOLD_USAGE_PERCENT;
+    return limit > 0 && (double)value * 100 > (double)limit * (double)ZK_THRESHOLD_USAGE_PERCENT;
 }
 
 /* True if a warning is due for a certificate that is valid for another LEFT_S seconds. */

@@ -23,7 +23,7 @@ typedef struct top_entry {
 
 double zk_top_rate(int32_t measure, int64_t figure)
 {
-    return measure == ZK_TOP_WATCHES ? (double)figure : (double)figure * 1000 / ZK_TOP_WINDOW_MS;
+    return measure == ZK_TOP_WATCHES ? (double)figure : (double)figure * 1000 / (double)ZK_TOP_WINDOW_MS;
 }
 
 const char *zk_top_operation_name(int32_t operation)

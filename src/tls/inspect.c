@@ -71,14 +71,11 @@ static void describe_own(apr_array_header_t *list, const zk_tls_contexts_t *cont
 
 static void describe_trusted(apr_array_header_t *list, SSL_CTX *context)
 {
-    STACK_OF(X509_OBJECT) *all = X509_STORE_get0_objects(SSL_CTX_get_cert_store(context));
+    STACK_OF(X509) *all = X509_STORE_get1_all_certs(SSL_CTX_get_cert_store(context));
 
-    for (int i = 0; i < sk_X509_OBJECT_num(all); i++) {
-        const X509 *certificate = X509_OBJECT_get0_X509(sk_X509_OBJECT_value(all, i));
-
-        if (certificate != NULL)
-            describe(list, certificate);
-    }
+    for (int i = 0; i < sk_X509_num(all); i++)
+        describe(list, sk_X509_value(all, i));
+    sk_X509_pop_free(all, X509_free);
 }
 
 static void describe_all(zk_tls_report_t *report, const zk_tls_contexts_t *contexts, const zk_tls_settings_t *settings,

@@ -22,18 +22,19 @@ int zk_tls_strength_level(const SSL_CTX *context)
 /* True if CERTIFICATE is self-signed or in the trust store.  An issuer may be a cross-signed copy of a trusted one. */
 static bool is_anchor(const SSL_CTX *context, X509 *certificate, bool is_issuer)
 {
-    const STACK_OF(X509_OBJECT) *all = X509_STORE_get0_objects(SSL_CTX_get_cert_store(context));
+    STACK_OF(X509) *all = X509_STORE_get1_all_certs(SSL_CTX_get_cert_store(context));
+    bool is_trusted = false;
 
-    for (int i = 0; i < sk_X509_OBJECT_num(all); i++) {
-        const X509 *trusted = X509_OBJECT_get0_X509(sk_X509_OBJECT_value(all, i));
+    for (int i = 0; !is_trusted && i < sk_X509_num(all); i++) {
+        const X509 *trusted = sk_X509_value(all, i);
 
-        if (trusted == NULL || X509_subject_name_cmp(trusted, certificate) != 0)
+        if (X509_subject_name_cmp(trusted, certificate) != 0)
             continue;
-        if (is_issuer ? X509_PUBKEY_eq(X509_get_X509_PUBKEY(trusted), X509_get_X509_PUBKEY(certificate)) == 1
-                      : X509_cmp(trusted, certificate) == 0)
-            return true;
+        is_trusted = is_issuer ? X509_PUBKEY_eq(X509_get_X509_PUBKEY(trusted), X509_get_X509_PUBKEY(certificate)) == 1
+                               : X509_cmp(trusted, certificate) == 0;
     }
-    return (X509_get_extension_flags(certificate) & EXFLAG_SS) != 0;
+    sk_X509_pop_free(all, X509_free);
+    return is_trusted || (X509_get_extension_flags(certificate) & EXFLAG_SS) != 0;
 }
 
 const char *zk_tls_strength_check(const SSL_CTX *context, X509 *own, const STACK_OF(X509) * chain)

@@ -289,14 +289,14 @@ apr_status_t zk_tls_trust_load(SSL_CTX *context, const zk_tls_settings_t *settin
 
 const X509 *zk_tls_trust_anchor(const SSL_CTX *context, const X509 *issuer)
 {
-    const STACK_OF(X509_OBJECT) *all = X509_STORE_get0_objects(SSL_CTX_get_cert_store(context));
+    STACK_OF(X509) *all = X509_STORE_get1_all_certs(SSL_CTX_get_cert_store(context));
     const X509 *last = issuer;
     bool is_trusted = false;
 
-    for (int i = 0; i < sk_X509_OBJECT_num(all); i++) {
-        const X509 *trusted = X509_OBJECT_get0_X509(sk_X509_OBJECT_value(all, i));
+    for (int i = 0; i < sk_X509_num(all); i++) {
+        const X509 *trusted = sk_X509_value(all, i);
 
-        if (trusted == NULL || X509_subject_name_cmp(trusted, issuer) != 0 ||
+        if (X509_subject_name_cmp(trusted, issuer) != 0 ||
             X509_NAME_cmp(X509_get_issuer_name(trusted), X509_get_subject_name(trusted)) != 0 ||
             X509_PUBKEY_eq(X509_get_X509_PUBKEY(trusted), X509_get_X509_PUBKEY(issuer)) != 1)
             continue;
@@ -304,5 +304,6 @@ const X509 *zk_tls_trust_anchor(const SSL_CTX *context, const X509 *issuer)
         if (ASN1_TIME_compare(X509_get0_notAfter(trusted), X509_get0_notAfter(last)) > 0)
             last = trusted;
     }
+    sk_X509_pop_free(all, X509_free); /* the store keeps its own reference to LAST */
     return is_trusted ? last : NULL;
 }

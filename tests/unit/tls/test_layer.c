@@ -300,6 +300,7 @@ static void one_read_does_not_take_all_padded_records(void)
     ssl = ((zk_tls_side_t *)test_client.state)->ssl;
     apr_socket_opt_set(test_server.socket, APR_SO_RCVBUF, 1 << 20); /* room for all records at once */
     SSL_set_block_padding(ssl, SSL3_RT_MAX_PLAIN_LENGTH);
+    SSL_key_update(ssl, SSL_KEY_UPDATE_NOT_REQUESTED); /* OpenSSL 4 starts to pad only with the next key */
     for (int round = 0, sent = 0; round < 10000 && total < RECORDS; round++) {
         while (sent < RECORDS && SSL_write(ssl, "x", 1) == 1)
             sent++;
