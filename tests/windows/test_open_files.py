@@ -1,4 +1,4 @@
-"""Tests a server while other programs delete, move and replace the files that it has open."""
+"""Tests a server while other programs read, delete, move and replace the files that it has open."""
 
 import os
 from pathlib import Path
@@ -7,12 +7,29 @@ import pytest
 
 from harness import data_files, wine
 from harness.client import Client
+from harness.processes import run
 from harness.server import Server
 
 pytestmark = pytest.mark.builds('windows')
 
 COMMANDS = {'delete': 'del /q {file}', 'move': 'move /y {file} {file}.moved', 'replace': 'move /y {other} {file}',
             'overwrite': 'copy /y {other} {file}'}
+
+# Wine does not enforce locks for reads, so this asks for a shared lock, which fails in the same cases.  It prints whether
+# it got one on the first 4 GB of the file, and on the whole file as earlier releases lock it.
+LOCK_PROBE = r'''#define WIN32_LEAN_AND_MEAN
+#include <windows.h>
+#include <stdio.h>
+int main(int argc, char **argv)
+{
+    HANDLE file = CreateFileA(argv[1], GENERIC_READ, FILE_SHARE_READ | FILE_SHARE_WRITE | FILE_SHARE_DELETE, NULL,
+                              OPEN_EXISTING, 0, NULL);
+    for (int is_whole = 0; is_whole < 2; is_whole++) {
+        OVERLAPPED start = {0};
+        puts(LockFileEx(file, LOCKFILE_FAIL_IMMEDIATELY, 0, MAXDWORD, is_whole ? MAXDWORD : 0, &start) ? "free" : "locked");
+    }
+    return 0;
+}'''
 
 
 def cmd(command, file, other):
@@ -48,3 +65,10 @@ def test_the_log_and_the_locks_stay_and_no_write_is_lost(ours, folder, action):
     assert {path: path.stat().st_ino for path in inodes} == inodes
     client = Client(server.start())
     assert client.exists('/before') and client.exists('/after')
+
+
+def test_a_backup_can_read_the_lock_file_but_an_earlier_release_cannot_lock_it(ours, folder):
+    probe = Path(folder, 'probe.exe')
+    run('x86_64-w64-mingw32-gcc', '-x', 'c', '-o', probe, '-', input=LOCK_PROBE)
+    lock, = Path(Server(ours).start().home).glob('*/version-2/paddock.lock')
+    assert wine.run(probe, wine.windows_path(lock)).stdout.split() == ['free', 'locked']
