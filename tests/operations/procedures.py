@@ -12,11 +12,12 @@ class Procedure(NamedTuple):
 
 
 class Protection(NamedTuple):
-    """A stop of the second tier of the fault model, in a procedure that ZooKeeper can complete."""
+    """A stop that protects data, in a procedure that ZooKeeper can complete."""
 
     event: str
     at_stake: str
     message: str  # a regular expression for what the server must report
+    needed_step: str = ''  # the exception applies only to plans that have this step
 
 
 SOLE = 'standaloneEnabled=false'
@@ -215,6 +216,9 @@ EXCEPTIONS = {
     'restore-beside-observer': Protection(
         'The leader lacks a write that this running member has seen committed', 'the last copy of the writes since the backup',
         'lacks writes that this member has seen committed'),
+    'restore-after-empty': Protection(
+        'The leader provably has another history', 'the writes that the empty members have acknowledged before the restored one started',
+        'began without the data of this member|hold different transactions'),
     'reset-datalogdir': Protection(
         'The only copy of the data is damaged', 'the writes since the last snapshot, if the log volumes are only mounted late',
         'transaction logs are missing|zktool recover'),
@@ -227,6 +231,10 @@ EXCEPTIONS = {
     'clone-without-logs': Protection(
         'A standalone server lacks one of its two directories', 'the writes since the last snapshot',
         'transaction logs are missing'),
+    # Not in the second tier: a voter that crashes too forgets which list the crashed leader had.
+    **dict.fromkeys(('crash-while-growing', 'crash-after-shrinking'), Protection(
+        'Two of three voters crash while the lists differ', 'writes that the leader may have committed with the other servers alone',
+        'no leader is elected', '; crash ')),
 }
 
 

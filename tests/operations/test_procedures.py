@@ -75,6 +75,12 @@ def test_verdict(ours, theirs, details, verdict):
     assert result('clone-without-logs', ours, theirs, details).verdict() == verdict
 
 
+def test_a_single_crash_during_growth_has_no_exception():
+    failure = result('crash-while-growing', NO_LEADER, WELL, 'no leader is elected')
+    assert failure._replace(plan=draw('crash-while-growing', 0)).verdict() == outcomes.FAILED
+    assert failure._replace(plan='flood L; crash 2').verdict() == outcomes.EXCEPTED
+
+
 def test_the_table_begins_with_the_procedures_in_which_paddock_is_worse():
     rows = outcomes.table([
         result('reconfig-move', WELL, WELL), result('statefulset', WELL, LOSES), result('power-cut', WELL, None),
