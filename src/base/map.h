@@ -53,8 +53,8 @@ void *zk_map64_set(zk_map64_t *map, uint64_t key, void *value);
 /* Remove KEY; returns its value, or NULL when it was not there. */
 void *zk_map64_remove(zk_map64_t *map, uint64_t key);
 
-/* Halve MAP if less than a quarter of it is live.  That closes its holes, as a growth does.  A map that gets this call
- * after each removal takes at most 96 bytes for each entry. */
+/* Halve MAP if less than a quarter of it is live.  That closes its holes, so a walk may skip entries, as after a
+ * growth.  A map that gets this call after each removal takes at most 96 bytes for each entry, or 192 in all. */
 void zk_map64_shrink(zk_map64_t *map);
 
 static inline uint32_t zk_map64_count(const zk_map64_t *map)

@@ -16,7 +16,7 @@ enum { BATCH_MAX = 256, MINUTE_MS = 60000 };
 
 struct zk_expired_znodes {
     bool running; /* a round is under way */
-    uint32_t cursor;
+    zk_reaper_cursor_t cursor;
     int64_t next_ms;      /* monotonic: no round begins before */
     int64_t last_ms;      /* of the last tick */
     int64_t allowance_ms; /* accrued time that still pays for deletions */
@@ -50,16 +50,23 @@ typedef struct expired_batch {
     int32_t count;
 } expired_batch_t;
 
+/* Skips a znode that a proposal in flight writes or replaces, because the new one has not expired. */
 static void note(void *baton, const zk_znode_t *znode)
 {
     expired_batch_t *batch = baton;
     zk_buffer_t *text = &batch->replica->text;
+    zk_pending_znode_t proposed;
+    zk_stat_persisted_t stat;
     size_t size;
 
     ZK_ASSERT(batch->count < BATCH_MAX);
     zk_buffer_clear(text);
     zk_znode_path(znode, text);
     size = zk_buffer_size(text);
+    zk_znode_stat_persisted(znode, &stat);
+    if (!zk_pending_look(&batch->replica->pending, zk_str_n((const char *)zk_buffer_bytes(text), size), &proposed) ||
+        proposed.stat.mzxid != stat.mzxid)
+        return;
     batch->paths[batch->count++] =
         zk_str_n(zk_arena_copy(batch->replica->arena, zk_buffer_bytes(text), size), size);
 }
@@ -139,7 +146,7 @@ static void begin_round(zk_replica_t *replica)
 
     expired->next_ms = replica->mono_ms + replica->options.container_check_ms;
     expired->running = true;
-    expired->cursor = 0;
+    expired->cursor.entry = 0;
     expired->due_ms = INT64_MAX;
     expired->zxid = zk_replica_last_zxid(replica);
 }
@@ -170,5 +177,5 @@ void zk_expired_znodes_tick(zk_replica_t *replica)
             (int64_t)batch.count * MINUTE_MS / replica->options.container_max_per_minute;
     for (i = 0; i < batch.count; i++)
         zk_prepare_delete_container(replica, batch.paths[i]);
-    expired->running = expired->cursor != 0;
+    expired->running = expired->cursor.entry != 0;
 }

@@ -38,18 +38,21 @@ static int64_t due_ms(const zk_tree_t *tree, const zk_reaper_limits_t *limits,
 }
 
 int32_t zk_reaper_candidates(const zk_tree_t *tree, const zk_reaper_limits_t *limits,
-                             int64_t now_ms, uint32_t *cursor, int64_t *next_ms, int32_t max,
+                             int64_t now_ms, zk_reaper_cursor_t *cursor, int64_t *next_ms, int32_t max,
                              void (*visit)(void *baton, const zk_znode_t *znode), void *baton)
 {
     int looks = LOOKED_AT_MAX;
     int32_t visited = 0;
 
+    if (tree->reaped.capacity < cursor->capacity) /* the map has shrunk, which moves its entries */
+        cursor->entry = 0;
+    cursor->capacity = tree->reaped.capacity;
     while (visited < max && looks-- > 0) {
-        const zk_map64_entry_t *entry = zk_map64_next(&tree->reaped, cursor);
+        const zk_map64_entry_t *entry = zk_map64_next(&tree->reaped, &cursor->entry);
         int64_t due;
 
         if (entry == NULL) {
-            *cursor = 0;
+            cursor->entry = 0;
             break;
         }
         due = due_ms(tree, limits, entry->value);

@@ -187,7 +187,8 @@ int32_t zk_tree_session_ephemerals_count(const zk_tree_t *tree, int64_t session_
 void zk_tree_visit_owners(const zk_tree_t *tree, void (*visit)(void *baton, int64_t session_id),
                           void *baton);
 
-/* Where a listing of all ephemerals is that is made in steps, between which the tree may change; {0} at first. */
+/* Where a listing of all ephemerals is that is made in steps, between which the tree may change; {0} at first.
+ * It may omit znodes of a session that creates or deletes many others meanwhile. */
 typedef struct zk_ephemerals_place {
     int64_t session_id; /* the owner of the znode returned last */
     uint32_t owner_cursor, znode_cursor;

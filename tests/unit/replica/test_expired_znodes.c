@@ -97,6 +97,19 @@ static void a_ttl_znode_with_a_pending_child_is_kept(void)
     CU_ASSERT_EQUAL(client_exists(client, "/t", false, NULL), ZK_CODE_OK);
 }
 
+static void a_znode_that_replaces_a_deleted_one_is_kept(void)
+{
+    create_ttl("/t", 1000);
+    fixture_pass(59000);
+    fixture_auto_sync(false);
+    fixture_pass(2000); /* the deletion is proposed */
+    client_post_create(client, "/t", "", 0);
+    fixture_pass(61000);
+    fixture_sync();
+    fixture_auto_sync(true);
+    CU_ASSERT_PTR_NOT_NULL(zk_tree_find(zk_replica_tree(fixture_replica()), zk_str("/t")));
+}
+
 static void a_slow_disk_does_not_cause_a_second_deletion(void)
 {
     int64_t logged;
@@ -169,6 +182,7 @@ static const zk_test_t tests[] = {
     {"a TTL znode is deleted after its time unless it is written again",
      a_ttl_znode_is_deleted_after_its_time_unless_it_is_written_again},
     {"a TTL znode with a pending child is kept", a_ttl_znode_with_a_pending_child_is_kept},
+    {"a znode that replaces a deleted one is kept", a_znode_that_replaces_a_deleted_one_is_kept},
     {"a slow disk does not cause a second deletion", a_slow_disk_does_not_cause_a_second_deletion},
     {"deletions do not exceed their rate", deletions_do_not_exceed_their_rate},
     {"a short interval causes no work while no znode has expired",

@@ -16,13 +16,13 @@ static const char *candidates(int64_t now_ms, int64_t never_used_ms, int32_t max
     zk_reaper_limits_t limits = {never_used_ms};
     zk_buffer_t names = ZK_BUFFER_INIT;
     int64_t next_ms = INT64_MAX;
-    uint32_t cursor = 0;
+    zk_reaper_cursor_t cursor = {0, 0};
     const char *text;
 
     do
         zk_reaper_candidates(fixture_tree(), &limits, now_ms, &cursor, &next_ms, max, add_name,
                              &names);
-    while (cursor != 0);
+    while (cursor.entry != 0);
     text = zk_arena_copy(fixture_arena(), names.data, zk_buffer_size(&names));
     zk_buffer_free(&names);
     return text;
@@ -73,7 +73,7 @@ static void the_next_step_continues_after_the_cursor(void)
     zk_reaper_limits_t limits = {0};
     zk_buffer_t names = ZK_BUFFER_INIT;
     int64_t next_ms = INT64_MAX;
-    uint32_t cursor = 0;
+    zk_reaper_cursor_t cursor = {0, 0};
     char path[20];
     int i;
 
@@ -85,13 +85,13 @@ static void the_next_step_continues_after_the_cursor(void)
     CU_ASSERT_EQUAL(
         zk_reaper_candidates(fixture_tree(), &limits, 9999, &cursor, &next_ms, 2, add_name, &names),
         2);
-    CU_ASSERT_NOT_EQUAL(cursor, 0);
+    CU_ASSERT_NOT_EQUAL(cursor.entry, 0);
     fixture_delete("/t0");
     fixture_delete("/t2");
     CU_ASSERT_EQUAL(
         zk_reaper_candidates(fixture_tree(), &limits, 9999, &cursor, &next_ms, 9, add_name, &names),
         2);
-    CU_ASSERT_EQUAL(cursor, 0);
+    CU_ASSERT_EQUAL(cursor.entry, 0);
     zk_buffer_append(&names, "", 1);
     CU_ASSERT_STRING_EQUAL((char *)names.data, "t0 t1 t3 t4 ");
     zk_buffer_free(&names);
@@ -102,7 +102,7 @@ static void one_step_examines_a_limited_number_of_znodes(void)
     zk_reaper_limits_t limits = {0};
     zk_buffer_t names = ZK_BUFFER_INIT;
     int64_t next_ms = INT64_MAX;
-    uint32_t cursor = 0;
+    zk_reaper_cursor_t cursor = {0, 0};
     char path[20];
     int i;
 
@@ -113,11 +113,11 @@ static void one_step_examines_a_limited_number_of_znodes(void)
     CU_ASSERT_EQUAL(
         zk_reaper_candidates(fixture_tree(), &limits, 9999, &cursor, &next_ms, 1, add_name, &names),
         0);
-    CU_ASSERT_NOT_EQUAL(cursor, 0);
+    CU_ASSERT_NOT_EQUAL(cursor.entry, 0);
     CU_ASSERT_EQUAL(
         zk_reaper_candidates(fixture_tree(), &limits, 9999, &cursor, &next_ms, 1, add_name, &names),
         0);
-    CU_ASSERT_EQUAL(cursor, 0);
+    CU_ASSERT_EQUAL(cursor.entry, 0);
     zk_buffer_free(&names);
 }
 
@@ -126,7 +126,7 @@ static int64_t next_due(void)
     zk_reaper_limits_t limits = {0};
     zk_buffer_t names = ZK_BUFFER_INIT;
     int64_t next_ms = INT64_MAX;
-    uint32_t cursor = 0;
+    zk_reaper_cursor_t cursor = {0, 0};
 
     zk_reaper_candidates(fixture_tree(), &limits, 0, &cursor, &next_ms, 9, add_name, &names);
     zk_buffer_free(&names);
@@ -147,6 +147,27 @@ static void the_time_of_the_next_candidate_is_known(void)
     CU_ASSERT_EQUAL(next_due(), INT64_MAX);
 }
 
+static void note_path(void *baton, const zk_znode_t *znode)
+{
+    snprintf(baton, 16, "/%.*s", (int)zk_znode_name(znode).length, zk_znode_name(znode).data);
+}
+
+static void one_round_finds_all_candidates_while_they_are_deleted(void)
+{
+    const zk_reaper_limits_t limits = {1};
+    zk_reaper_cursor_t cursor = {0, 0};
+    int64_t next_ms = INT64_MAX;
+    char path[16];
+
+    for (int i = 0; i < 300; i++) {
+        snprintf(path, sizeof(path), "/c%d", i);
+        fixture_create_container(path);
+    }
+    while (zk_reaper_candidates(fixture_tree(), &limits, 999999, &cursor, &next_ms, 1, note_path, path) == 1)
+        fixture_delete(path);
+    CU_ASSERT_FALSE(zk_reaper_has_work(fixture_tree()));
+}
+
 static const zk_test_t tests[] = {
     {"a container is a candidate after its last child was deleted",
      a_container_is_a_candidate_after_its_last_child_was_deleted},
@@ -158,6 +179,7 @@ static const zk_test_t tests[] = {
     {"the next step continues after the cursor", the_next_step_continues_after_the_cursor},
     {"one step examines a limited number of znodes", one_step_examines_a_limited_number_of_znodes},
     {"the time of the next candidate is known", the_time_of_the_next_candidate_is_known},
+    {"one round finds all candidates while they are deleted", one_round_finds_all_candidates_while_they_are_deleted},
     {NULL, NULL},
 };
 
