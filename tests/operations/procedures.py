@@ -213,6 +213,9 @@ EXCEPTIONS = {
     'sole-two-of-three': Protection(
         'No majority has data, and a member is down', 'writes of the absent member, if the empty one has only lost its disk',
         'has no vote.*Start the members that are away'),
+    'restore-without-observer': Protection(
+        'The leader provably has another history', 'the last copy of the writes of an epoch that the restored voters use again',
+        'hold different transactions', '; crash '),
     'restore-beside-observer': Protection(
         'The leader lacks a write that this running member has seen committed', 'the last copy of the writes since the backup',
         'lacks writes that this member has seen committed'),
@@ -228,6 +231,9 @@ EXCEPTIONS = {
     'clone-beside-data': Protection(
         'The leader provably has another history', 'the writes that the other members have acknowledged before the copy',
         'hold different transactions'),
+    'clone-two-members': Protection(
+        'The only copy of the data is damaged', 'the writes that the owner of the logs has received in a snapshot',
+        'has no vote.*renamed to \\*.damaged'),
     'clone-without-logs': Protection(
         'A standalone server lacks one of its two directories', 'the writes since the last snapshot',
         'transaction logs are missing'),
