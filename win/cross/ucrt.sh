@@ -24,30 +24,18 @@ PATH=$tools/usr/bin:$PATH
 "$here/build-deps.sh" "$deps"
 deps=$(cd "$deps" && pwd)
 
-# Downloads a source package into the emptied directory $tools/apt/downloads.
-download() ( # RELEASE PACKAGE
-    rm -rf "$tools/apt"
-    mkdir -p "$tools/apt/lists/partial" "$tools/apt/downloads"
-    cd "$tools/apt/downloads" || exit
-    sed -n "/^deb-src/s/ sid / $1 /p" "$tools/sources.list" >../sources.list
-    for command in update "source --download-only $2"; do
-        # shellcheck disable=SC2086 # several words
-        APT_CONFIG=$tools/apt.conf apt-get -q -o Dir::Etc::sourcelist="$tools/apt/sources.list" \
-            -o Dir::State::Lists="$tools/apt/lists" -o Dir::Cache="$tools/apt" -o APT::Sandbox::User="$(id -un)" $command || exit
-    done
-)
-
 # The options are those of MSYS2's mingw-w64-openssl/PKGBUILD.  They make the provider "legacy" a DLL, so the static
 # library lacks it.  MSYS2's patch, which makes OpenSSL's directories relative to the program, is not applied.
 # Omitting <x86intrin.h>, which <windows.h> includes, halves the compile time.  An interrupted build is resumed.
 if [ ! -d "$tools/openssl" ]; then
     if [ ! -d "$tools/openssl-source" ]; then
-        if ! download sid openssl; then
+        rm -rf "$tools/fetched"
+        if ! "$here/fetch-source.sh" sid openssl "$tools/fetched"; then
             echo "$0: cannot download the OpenSSL of Debian unstable; using that of Debian 13" >&2
-            download trixie openssl
+            "$here/fetch-source.sh" trixie openssl "$tools/fetched"
         fi
-        tar -C "$tools/apt" -xf "$tools"/apt/downloads/openssl_*.orig.tar.gz
-        mv "$tools"/apt/openssl-*/ "$tools/openssl-source"
+        tar -C "$tools/fetched" -xf "$tools"/fetched/openssl-*.tar.gz
+        mv "$tools"/fetched/openssl-*/ "$tools/openssl-source"
     fi
     (
         cd "$tools/openssl-source"
@@ -63,20 +51,11 @@ if [ ! -d "$tools/openssl" ]; then
         cp VERSION.dat built/
         mv built "$tools/openssl"
     )
-    rm -rf "$tools/openssl-source"
+    rm -rf "$tools/openssl-source" "$tools/fetched"
 fi
 
 # If Debian has another version than libraries.cmake wants, that script downloads its own.
-if [ ! -d "$tools/downloads" ]; then
-    download sid apr
-    (
-        cd "$tools/apt/downloads"
-        archive=$(echo apr_*.orig.tar.bz2)
-        mv "$archive" "$(echo "$archive" | sed 's/_/-/; s/\.orig//')"
-    )
-    mv "$tools/apt/downloads" "$tools/"
-fi
-rm -rf "$tools/apt"
+[ -d "$tools/downloads" ] || "$here/fetch-source.sh" sid apr "$tools/downloads"
 mkdir -p "$build/llhttp"
 cp /usr/share/llhttp/*.c /usr/share/include/llhttp/llhttp.h "$build/llhttp/"
 PADDOCK_DOWNLOADS=$tools/downloads LLHTTP_SOURCE_DIR=${LLHTTP_SOURCE_DIR:-$build/llhttp} cmake -DDEST="$build/libraries" \
