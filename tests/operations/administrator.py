@@ -76,7 +76,7 @@ class Host(Machine):
     def complaint(self):
         """The reason that this server gives for not serving."""
         logged = re.findall(r'(?:(?:ERROR|WARN) .*? - |Exception: )(?!Cannot open channel|Connection refused)(.*)', self.output())
-        lines = re.findall(r'Refusal: .*', self.srvr()) or [*dict.fromkeys(logged)][-3:]
+        lines = re.findall(r'Refusal: .*', self.srvr()) or [*dict.fromkeys(logged)][-4:]
         return f'{self}: ' + ' / '.join(line[:300] for line in lines)
 
     def open_ports(self):

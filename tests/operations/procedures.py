@@ -233,7 +233,7 @@ EXCEPTIONS = {
         'hold different transactions'),
     'clone-two-members': Protection(
         'The only copy of the data is damaged', 'the writes that the owner of the logs has received in a snapshot',
-        'has no vote.*renamed to \\*.damaged'),
+        'transactions are missing: after zxid.*has no vote'),
     'clone-without-logs': Protection(
         'A standalone server lacks one of its two directories', 'the writes since the last snapshot',
         'transaction logs are missing'),
