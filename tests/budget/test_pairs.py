@@ -32,10 +32,8 @@ class Sizes(NamedTuple):
 
 
 LARGE = Sizes(ephemerals=100000, watchers=1000, watches=500000, children=100000, operations=10000, value=1000000, readers=1000)
-PAIRS = [
-    'ephemerals-watchers', 'operations-readers', 'children-readers', 'value-readers', 'operations-value', 'ephemerals-watches',
-    'watchers-watches', 'operations-watchers', 'children-watchers', 'children-operations', 'children-value', 'ephemerals-value',
-]
+PAIRS = ['ephemerals-watchers', 'children-readers', 'value-readers', 'operations-value', 'ephemerals-watches', 'children-operations']
+LONG_PAIRS = ['operations-readers', 'watchers-watches', 'operations-watchers', 'children-watchers', 'children-value', 'ephemerals-value']
 
 
 def batches(count, size):
@@ -82,7 +80,7 @@ def read(ensemble, sizes):
             reader.close()
 
 
-@pytest.mark.parametrize('pair', PAIRS)
+@pytest.mark.parametrize('pair', [*PAIRS, *(pytest.param(pair, marks=pytest.mark.long) for pair in LONG_PAIRS)])
 def test_no_server_exits_and_each_restarts(ours, pair):
     soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
     resource.setrlimit(resource.RLIMIT_NOFILE, (max(soft, DESCRIPTORS), hard))

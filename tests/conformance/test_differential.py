@@ -150,7 +150,7 @@ def assert_same_replies(ours, reference, seed, ops):
 
 
 @pytest.mark.parametrize('seed', [pytest.param(seed, marks=[pytest.mark.together] * (seed in (3, 4)))
-                                  for seed in range(1, options.size(10, 50) + 1)])
+                                  for seed in range(1, options.size(6, 50) + 1)])
 def test_replies_events_and_trees_equal_those_of_java(ours, reference, seed):
     assert_same_replies(ours, reference, seed, 2000)
 

@@ -62,7 +62,7 @@ def flags_of(package, prefix):
     return [*run('pkg-config', '--cflags', '--libs', package, env=env).stdout.split(), '-Wl,-rpath,%s/lib' % prefix]
 
 
-@pytest.mark.parametrize('how', ['fetch', 'subdirectory'])
+@pytest.mark.parametrize('how', ['fetch', pytest.param('subdirectory', marks=pytest.mark.long)])
 def test_a_project_that_embeds_the_source_builds_only_the_client(server, folder, how):
     place = make_repository() if how == 'fetch' else options.ROOT
     run(build_project(folder, how, '-DPADDOCK=' + place), server.address)

@@ -99,8 +99,8 @@ def bring_back_a_leader_in_another_epoch(ensemble, load):
 @pytest.mark.parametrize('words', [
     pytest.param('java-java-ours-java-ours', id='ours-leads-two-java', marks=pytest.mark.java),
     pytest.param('ours-ours-java-ours-java', id='java-leads-two-ours', marks=pytest.mark.java),
-    pytest.param('java-ours-ours-java-ours', id='ours-leads-one-of-each', marks=pytest.mark.java),
-    pytest.param('ours-java-java-ours-java', id='java-leads-one-of-each', marks=pytest.mark.java),
+    pytest.param('java-ours-ours-java-ours', id='ours-leads-one-of-each', marks=(pytest.mark.java, pytest.mark.long)),
+    pytest.param('ours-java-java-ours-java', id='java-leads-one-of-each', marks=(pytest.mark.java, pytest.mark.long)),
     pytest.param('ours-ours-ours-ours', id='all-ours'),
     pytest.param('java-java-java-java', id='all-java', marks=(pytest.mark.java, pytest.mark.long))])
 def test_servers_catch_up_by_diff_snapshot_and_truncation(ours, words):
