@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from operations.procedures import EXCEPTIONS, PROCEDURES
 
-WELL = 'serves every write'
+WELL = 'ends well'
 EXITS, NO_LEADER, STAYS_OUT, REJECTS = 'a server exits', 'no leader', 'a member stays out', 'rejects requests'
 LOSES, DIVERGES, TWO_LEADERS, OPENS_PORT = 'loses writes', 'members differ', 'two leaders', 'opens a plaintext port'
 BROKEN = 'error'  # a server has crashed, or a step could not be performed

@@ -208,10 +208,10 @@ PROCEDURES = {name: Procedure(title, plan) for name, title, plan in (
 
 EXCEPTIONS = {
     'disk-while-down': Protection(
-        'No majority has data, and a member is down', 'writes that only the lost disk and the absent member had',
+        'No majority has data, and a member is down', 'writes that were only on the replaced disk and on the member that is down',
         'has no vote.*Start the members that are away'),
     'sole-two-of-three': Protection(
-        'No majority has data, and a member is down', 'writes of the absent member, if the empty one has only lost its disk',
+        'No majority has data, and a member is down', 'writes that only the absent member may have, because a new server looks like a member that has lost its disk',
         'has no vote.*Start the members that are away'),
     'restore-without-observer': Protection(
         'The leader provably has another history', 'the last copy of the writes of an epoch that the restored voters use again',

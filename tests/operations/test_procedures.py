@@ -87,5 +87,5 @@ def test_the_table_begins_with_the_procedures_in_which_paddock_is_worse():
         result('clone-without-logs', EXITS, WELL, 'the transaction logs are missing'),
         result('renew', WELL, WELL), result('renew', NO_LEADER, WELL)]).splitlines()[2:]
     assert [row.split(' | ')[1:3] for row in rows] == [
-        ['**serves every write (1 of 2); no leader (1 of 2)**', WELL],
+        ['**ends well (1 of 2); no leader (1 of 2)**', WELL],
         ['**a server exits. This protects the writes since the last snapshot**', WELL], [WELL, LOSES], [WELL, WELL]]
