@@ -211,7 +211,7 @@ EXCEPTIONS = {
         'No majority has data, and a member is down', 'writes that were only on the replaced disk and on the member that is down',
         'has no vote.*Start the members that are away'),
     'sole-two-of-three': Protection(
-        'No majority has data, and a member is down', 'writes that only the absent member may have, because a new server looks like a member that has lost its disk',
+        'No majority has data, and a member is down', 'writes of the absent member, because a new server looks like one that has lost its disk',
         'has no vote.*Start the members that are away'),
     'restore-without-observer': Protection(
         'The leader provably has another history', 'the last copy of the writes of an epoch that the restored voters use again',
