@@ -64,7 +64,7 @@ static void forecast(zk_space_t *space, const zk_space_history_t *history)
         if (rate < bytes_per_ms)
             bytes_per_ms = rate;
     }
-    if (bytes_per_ms <= 0 || (double)space->free_bytes > bytes_per_ms * (double)observed_ms * REACH)
+    if (bytes_per_ms <= 0 || (double)space->free_bytes > bytes_per_ms * (double)observed_ms * (double)REACH)
         return;
     space->bytes_per_s = (int64_t)(bytes_per_ms * 1000);
     space->full_in_ms = (int64_t)((double)space->free_bytes / bytes_per_ms);

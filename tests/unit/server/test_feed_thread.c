@@ -9,12 +9,9 @@
 #include "wire/codec.h"
 #include "wire/opcode.h"
 
-static int woken;
-
 static void wake(void *baton)
 {
     (void)baton;
-    woken++;
 }
 
 static zk_workers_t workers = {.wake = wake};
