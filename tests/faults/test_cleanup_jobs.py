@@ -10,7 +10,7 @@ import pytest
 
 from harness import options, wire as w
 from harness.client import Client
-from harness.data_files import logs, snapshots, zxid_of
+from harness.data_files import logs, snapshots, wait_until_logged, zxid_of
 from harness.ensemble import Ensemble
 from harness.processes import run
 from harness.server import Server
@@ -242,9 +242,11 @@ def test_health_and_ok_to_stop_report_lost_files_until_a_snapshot_succeeds(ours)
     ensemble = Ensemble([ours] * 3).start(leader=3)
     one, two, _ = ensemble
     Client(one).create('/a')
+    wait_until_logged(ensemble)  # a follower that loses its log while it syncs a write leaves the leader
+    ensemble.wait_for_same_zxid()
     obstacle = Path(one.data_dir, 'version-2', 'tmp-snapshot.%x' % one.zxid())
     obstacle.mkdir()
-    wait_for(lambda: logs(one), 'the log')[-1].unlink()
+    logs(one)[-1].unlink()
     one.wait_for_log('will be retried')
     assert 'data files are missing' in ask(two, 'health', 1)
     assert 'it has missing data files' in ask(one, 'ok-to-stop', 1)
