@@ -20,6 +20,7 @@ def test_missed_transactions_are_read_from_the_log_of_the_leader(ours, words):
     steps.create_many(ensemble[3], 200, 10000)  # so that a snapshot would be large
     ensemble[2].stop()
     steps.launch(ensemble, 2).settle().wait_for_same_zxid()
+    steps.wait_until_safe_to_restart(ensemble)
     ensemble[1].stop()
     steps.create_many(ensemble[3], 500)
     synced = Synchronisations(ensemble, 1)

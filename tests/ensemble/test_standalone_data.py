@@ -8,6 +8,7 @@ from ensemble import steps
 from ensemble.steps import create, files_of, launch, refuses_at_start, remove_vote, run_alone, stat_of
 from harness import wire as w
 from harness.client import Client
+from harness.data_files import wait_until_logged
 from harness.disk import Disk
 from harness.server import Server
 from harness.trees import same_tree
@@ -79,6 +80,7 @@ def test_data_without_a_top_level_znode_is_protected_too(ensemble, work):
 def test_a_member_keeps_the_writes_of_a_standalone_run(ensemble, is_marker_empty):
     create(ensemble.start()[1], '/before')
     same_tree(ensemble)
+    wait_until_logged(ensemble)
     for member in ensemble:
         member.kill()
     run_alone(ensemble[1], lambda client: client.create('/kept'))
@@ -139,6 +141,7 @@ def test_a_member_without_a_vote_follows_a_leader_with_its_standalone_writes(ens
     """The marker ends with the first transaction of the ensemble, so a later loss of logs cannot revive it."""
     create(ensemble.start()[1], '/before')
     same_tree(ensemble)
+    wait_until_logged(ensemble)
     ensemble.kill_all()
     run_alone(ensemble[1], lambda client: client.create('/kept'))
     launch(ensemble, 1, 2).settle().start()
@@ -247,6 +250,7 @@ def test_a_standalone_run_replaces_its_deleted_marker(ensemble):
 def test_standalone_writes_survive_an_epoch_in_which_no_follower_got_them(ensemble, folder):
     create(ensemble.start()[1], '/before')
     same_tree(ensemble)
+    wait_until_logged(ensemble)
     ensemble.kill_all()
     run_alone(ensemble[1], lambda client: client.create('/kept'))
     shutil.copytree(files_of(ensemble[2]), folder, dirs_exist_ok=True)
@@ -265,6 +269,7 @@ def test_standalone_writes_survive_an_epoch_in_which_no_follower_got_them(ensemb
 def test_a_member_returns_after_a_standalone_run_without_writes(ensemble):
     create(ensemble.start()[1], '/before')
     same_tree(ensemble)
+    wait_until_logged(ensemble)
     for member in ensemble:
         member.kill()
     run_alone(ensemble[1], sessions=2)

@@ -6,7 +6,7 @@ import pytest
 
 from archive import mounts
 from harness.client import Client
-from harness.data_files import logs
+from harness.data_files import logs, write_until
 from harness.ensemble import Ensemble
 from harness.processes import run
 from harness.server import Server
@@ -37,7 +37,7 @@ def test_writes_and_new_logs_do_not_wait_for_the_volume(ours, count):
     with volume.hangs():
         for number in range(50):  # past a snapshot that is due
             client.create('/n%d' % number, bytes(20000))
-        assert len(logs(servers[0])) > before + 2
+        write_until(client, lambda: len(logs(servers[0])) > before + 2, 'three new logs')
         assert 'dataDirSize' in servers[0].word('conf')
         if ensemble:
             wait_for(lambda: 'the disk does not respond' in run(ours, 'health', servers[0].address, code=None).stdout,
