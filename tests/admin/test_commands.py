@@ -206,6 +206,9 @@ def test_a_server_answers_as_java_does_but_for_what_that_release_lacks(ours, jav
 
 def answers_of_members(kind):
     ensemble = broadcasting([kind] * 3)
+    Client(ensemble[3]).end_session()  # before the first transaction, a member's zxid depends on how it was synchronized
+    for member in ensemble:
+        wait_for_value(member.zxid, ensemble[3].zxid(), 'the zxid of %s' % member)
     ports = {str(getattr(member, port)): '%s-%d' % (port, member.sid)
              for member in ensemble for port in ('port', 'quorum_port', 'election_port')}
     return {(name, member.sid): re.sub(r'\d+', lambda number: ports.get(number[0], number[0]),

@@ -7,7 +7,7 @@ import pytest
 
 from harness import kazoo_client, wire as w
 from harness.client import Client
-from harness.data_files import logs
+from harness.data_files import logs, wait_until_logged
 from harness.ensemble import Ensemble
 from harness.processes import run
 from harness.server import Server
@@ -119,7 +119,7 @@ def test_an_old_member_returns_without_the_sessions(build):
     one, two, _ = ensemble = Ensemble([build.server] * 3, cfg={'reconfigEnabled': 'true'}).start()
     client = Client(two)
     client.create('/member', flags=w.EPHEMERAL)
-    ensemble.wait_for_same_zxid()
+    wait_until_logged(ensemble)
     ensemble.kill_all()
     run(build.tool, 'force-new-ensemble', '--yes', one.config_path)
     one.start(keep_config=True)
