@@ -520,6 +520,7 @@ apr_status_t zk_snapshot_thread_start(zk_snapshot_thread_t **out, zk_store_t *st
                                          .free_result = zk_free};
     apr_status_t rv;
 
+    zk_needed_watch(store); /* the disk thread can change files before this thread first runs */
     thread->store = store;
     thread->retain_count = retain_count;
     thread->touched_ms = plat_monotonic_ms();

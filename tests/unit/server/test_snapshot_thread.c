@@ -12,8 +12,10 @@
 #include "lib/texts.h"
 #include "replica/replica.h"
 #include "server/snapshot_thread.h"
+#include "store/needed.h"
 
 static volatile apr_uint32_t wakes;
+static zk_store_t *store;
 
 static void count_wake(void *baton)
 {
@@ -36,7 +38,6 @@ static zk_snapshot_thread_t *start(const char *dir)
         .autocreate_db = true,
         .record_bytes_max = 2 * 1024 * 1024,
     };
-    zk_store_t *store = NULL;
     zk_snapshot_thread_t *thread = NULL;
     zk_note_t note;
 
@@ -267,6 +268,21 @@ static void a_purge_keeps_the_newest_snapshots(void)
     CU_ASSERT_TRUE(zk_test_exists(zk_test_path("version-2/snapshot.5")));
 }
 
+static void deleted_files_are_noticed_before_the_thread_has_had_a_job(void)
+{
+    zk_snapshot_thread_t *thread = start(zk_test_dir());
+    zk_snapshot_writer_t *writer = NULL;
+    const char *name = NULL;
+    int64_t bytes;
+
+    CU_ASSERT_EQUAL_FATAL(zk_snapshot_begin(&writer, store, 0, zk_test_pool(), NULL), APR_SUCCESS);
+    CU_ASSERT_EQUAL_FATAL(zk_snapshot_finish(writer, 0, &name, &bytes, NULL), APR_SUCCESS);
+    CU_ASSERT_EQUAL(zk_needed_verify(store->needed, NULL), APR_SUCCESS);
+    CU_ASSERT_EQUAL(apr_file_remove(name, zk_test_pool()), APR_SUCCESS);
+    CU_ASSERT_EQUAL(zk_needed_verify(store->needed, NULL), ZK_E_DETACHED);
+    zk_snapshot_thread_stop(thread);
+}
+
 static const zk_test_t tests[] = {
     {"a snapshot has its final name when it is reported",
      a_snapshot_has_its_final_name_when_it_is_reported},
@@ -285,6 +301,8 @@ static const zk_test_t tests[] = {
     {"a purge keeps the newest snapshots", a_purge_keeps_the_newest_snapshots},
     {"an aborted snapshot leaves no file and sends one report",
      an_aborted_snapshot_leaves_no_file_and_sends_one_report},
+    {"deleted files are noticed before the thread has had a job",
+     deleted_files_are_noticed_before_the_thread_has_had_a_job},
     {NULL, NULL},
 };
 

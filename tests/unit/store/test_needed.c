@@ -9,6 +9,7 @@
 
 static zk_files_loss_t check(void)
 {
+    zk_needed_watch(fixture_store());
     return zk_needed_check(fixture_store(), false, zk_test_pool(), NULL);
 }
 
@@ -167,6 +168,20 @@ static void an_older_copy_of_the_last_log_is_other_data(void)
 }
 
 /* Each verdict is allowed only where it is safe, and the server stops or waits only where it has to. */
+static void a_snapshot_in_progress_does_not_undo_a_reset(void)
+{
+    zk_snapshot_writer_t *writer = NULL;
+    const char *name;
+    int64_t bytes;
+
+    write_history(6);
+    CU_ASSERT_EQUAL_FATAL(zk_snapshot_begin(&writer, fixture_store(), 6, zk_test_pool(), NULL), APR_SUCCESS);
+    CU_ASSERT_EQUAL(apr_file_remove(fixture_path("log.1"), zk_test_pool()), APR_SUCCESS);
+    CU_ASSERT_EQUAL(apr_file_remove(fixture_path("snapshot.3"), zk_test_pool()), APR_SUCCESS);
+    CU_ASSERT_EQUAL(zk_snapshot_finish(writer, 0, &name, &bytes, NULL), ZK_E_DETACHED);
+    CU_ASSERT_STRING_EQUAL(fixture_log_names("snapshot"), "");
+}
+
 static void every_combination_of_facts_has_the_right_verdict(void)
 {
     for (unsigned bits = 0; bits < 64; bits++) {
@@ -199,6 +214,7 @@ static const zk_test_t tests[] = {
      older_snapshots_that_the_store_wrote_or_found_are_its_own},
     {"an older copy of a closed log is a loss", an_older_copy_of_a_closed_log_is_a_loss},
     {"an older copy of the last log is other data", an_older_copy_of_the_last_log_is_other_data},
+    {"a snapshot in progress does not undo a reset", a_snapshot_in_progress_does_not_undo_a_reset},
     {"every combination of facts has the right verdict", every_combination_of_facts_has_the_right_verdict},
     {NULL, NULL}};
 
