@@ -145,7 +145,12 @@ class Machine(Member):
             if what in ('parent', 'directory'):
                 self.shell.delete_tree(directory.parent if what == 'parent' else directory)
             else:
-                self.shell.delete([file for file in directory.glob('*') if what == 'files' or is_data_file(file)])
+                self.shell.delete([file for file in directory.glob('*')
+                                   if what == 'files' or is_data_file(file) or self.is_saving(file)])
+
+    def is_saving(self, file):
+        """Is FILE a snapshot in progress? That is a copy of the data too, and can be past its last check before the rename."""
+        return self.alive() and re.fullmatch(r'tmp-snapshot\.[0-9a-f]+', file.name)
 
     def remainder(self, deleted):
         """The writes that a start certainly finds without the files DELETED; None if it needs none of those files."""
