@@ -131,8 +131,8 @@ def stopped(thread):
 def test_a_slow_disk_does_not_trigger_the_watchdog(machine):
     interval = 12
     pid = watch(machine, interval)
-    [disk] = [int(name.parent.name) for name in Path(f'/proc/{pid}/task').glob('*/comm')
-              if re.search('sync|disk', name.read_text(), re.I)]
+    [disk] = wait_for(lambda: [int(name.parent.name) for name in Path(f'/proc/{pid}/task').glob('*/comm')
+                               if name.read_text() == 'zk-disk\n'], 'the disk thread to set its name', ignore=OSError)
     network.enter_that_of(machine.init)
     client = Client(2181)
     with stopped(disk):
