@@ -44,9 +44,11 @@ def test_every_server_shows_all_servers(build, ours):
     assert b';' not in Client(ensemble[1]).get('/zookeeper/config')
 
     ensemble[2].stop()
+    ensemble.settle()
     wait_until_shown(build, ensemble[1], all_of(ensemble))  # with its address, and without a mode
     ensemble[2].port = free_port()
     ensemble[2].start()
+    ensemble.settle()
     wait_until_shown(build, ensemble[1], all_of(ensemble))
 
 

@@ -399,7 +399,12 @@ def test_data_in_the_lower_layer_of_overlayfs_stops_no_write(ours):
 def assert_keeps_writes(server):
     client = Client(server)
     written = {client.create('/n%d' % i)[1:] for i in range(40)}
-    wait_for(lambda: len(snapshots(server)) > 2, 'regular snapshots')
+
+    def has_snapshots():
+        client.set('/n0', b'')  # no snapshot begins while another is in progress, or without a write
+        return len(snapshots(server)) > 2
+
+    wait_for(has_snapshots, 'regular snapshots')
     server.kill()
     assert ' ERROR ' not in server.log()
     assert names(server.start()) == written | {'old'}
