@@ -14,7 +14,7 @@
  *
  * After a link ends, a new one is made only when there is a message to send.  When a link comes up,
  * the queued message is sent, or else the last one again, since it may not have arrived.  The votes of an election
- * that has ended are not sent again.
+ * that has ended are not sent again; if we have connected, the handler `waiting` supplies the current vote.
  *
  * After a partition, TCP may not retransmit for minutes.  So a link is replaced when a vote is repeated that has had no
  * response for connect_timeout_ms.  The old link stays in use meanwhile.  A timer would not do: the last vote of an
@@ -118,6 +118,8 @@ void zk_election_link_write(zk_election_link_t *link)
 
 void zk_election_link_settle(zk_election_link_t *link, zk_remote_t *remote)
 {
+    const zk_peers_handlers_t *handlers = &link->base.peers->handlers;
+
     if (remote->link != NULL && remote->link != link)
         zk_election_link_close(remote->link);
     if (link->remote == NULL)
@@ -131,9 +133,13 @@ void zk_election_link_settle(zk_election_link_t *link, zk_remote_t *remote)
     remote->wanted = false;
     if (remote->asked_ms != 0)
         remote->asked_ms = link->base.peers->now_ms;
-    if (!remote->has_queued && remote->has_last)
-        queue_frame(link, &remote->last);
     link->base.peers->election_dirty = true;
+    if (remote->has_queued)
+        return;
+    if (remote->has_last)
+        queue_frame(link, &remote->last);
+    else if (link->base.dialled && handlers->waiting != NULL)
+        handlers->waiting(handlers->baton, remote->sid);
 }
 
 /* ---- events ---- */

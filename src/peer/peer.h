@@ -88,6 +88,9 @@ typedef struct zk_peers_handlers {
     /* The address of LINK, ours to the leader, does not answer, and another one of the leader does.
      * LINK stays open.  May be NULL. */
     void (*address_lost)(void *baton, uint64_t link);
+    /* We have connected to SID, and have no notification for it.  A Java server that allows SASL without requiring it
+     * sends nothing until it has received one, which shows that we do not authenticate.  May be NULL. */
+    void (*waiting)(void *baton, int64_t sid);
 } zk_peers_handlers_t;
 
 typedef struct zk_peers zk_peers_t;

@@ -348,6 +348,10 @@ void zk_zab_step(zk_zab_t *zab, const zk_zab_event_t *event, zk_zab_outputs_t *o
         if (zab->phase == ZK_ZAB_ELECTION)
             zk_election_refused(zab->election, event->sid, zab->now_ms);
         break;
+    case ZK_ZAB_PEER_WAITING:
+        if (zab->phase == ZK_ZAB_BROADCAST && !zab->shuts_down)
+            zk_election_tell(zab->election, event->sid, 0, outputs);
+        break;
     case ZK_ZAB_LOG_SYNCED:
         log_synced(zab, event, outputs);
         break;

@@ -49,6 +49,14 @@ def test_logins_are_allowed_then_used_then_required_under_load(ours):
     quorum.roll(with_passwords(quorum.mixed(ours), OFF), (ALLOWED, USED, REQUIRED))
 
 
+def test_a_java_server_that_allows_logins_rejoins(ours):
+    """It waits for the first bytes of the others, whose last messages to it were votes of an election that has ended."""
+    ensemble = with_passwords([JAVA, ours, ours], ALLOWED).start(leader=3)
+    ensemble[1].stop()
+    ensemble[1].launch()
+    quorum.write_everywhere(ensemble.settle())
+
+
 @pytest.fixture(scope='module')
 def two(ours):
     return quorum.start_two(with_passwords([JAVA, ours, ours]))

@@ -224,8 +224,8 @@ static void start(int sid, const zk_server_list_t *list, int32_t check_ms)
                                         .checks_dialled = checks_hosts,
                                         .checks_accepted = checks_hosts};
     const zk_peers_handlers_t handlers = {
-        server,    on_notification, on_connected, on_connect_failed, on_opened,      on_packet,
-        on_stream, on_drained,      on_gone,      on_refused,        on_address_lost};
+        server,    on_notification, on_connected, on_connect_failed, on_opened,       on_packet,
+        on_stream, on_drained,      on_gone,      on_refused,        on_address_lost, NULL};
     zk_note_t note = {""};
 
     memset(server, 0, sizeof(*server));
