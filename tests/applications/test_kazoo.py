@@ -31,7 +31,8 @@ def start_part(server, packages, selection, home, *options):
                             ZKSERVER=server, ZKSERVER_LOG=home + '/servers.log', ZOOKEEPER_CLASSPATH='unused',
                             ZOOKEEPER_VERSION='3.9.5', **PATIENT_LEADER)
     return spawn(sys.executable, '-m', 'pytest', '-c', os.devnull, '--rootdir', packages, '-o', 'cache_dir=%s/cache' % home,
-                 '-q', '-rA', '--tb=short', '--show-capture=no', '--disable-warnings', '--timeout=180', '-p', 'exit_codes', *options,
+                 '-q', '-rA', '--tb=short', '--show-capture=no', '--disable-warnings', '--timeout=180',
+                 '-p', 'exit_codes', '-p', 'late_login', *options,
                  '-k', '(%s) and not (%s)' % (selection, ' or '.join(EXCLUDED)), packages / 'kazoo/tests',
                  env=variables, cwd=home, log=home + '/pytest.log')
 
