@@ -187,8 +187,10 @@ def test_a_full_disk_deletes_nothing(zk):
 
 def test_a_kill_during_the_download_leaves_no_final_name(build, filled, out):
     def kill_job(position, data):
-        if files(out) - old and position > 1000000:
+        if position > 1000000:
+            wait_for(lambda: files(out) - old, 'the partial file')
             job.kill()
+            return None
         return data
 
     old = plant(out, [named(1)])

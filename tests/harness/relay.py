@@ -8,6 +8,8 @@ import threading
 
 from harness import cleanup
 
+_PART_BYTES = 64 * 1024  # a test that acts at a position needs a part to begin soon after it
+
 
 class _Listener(socketserver.ThreadingTCPServer):
     daemon_threads = True
@@ -31,7 +33,7 @@ class Relay:
     def _pass_on(self, near, *unused):
         self.is_used, position = True, 0
         with contextlib.suppress(OSError), socket.create_connection(('127.0.0.1', self.to)) as far:
-            while data := (source := select.select([near, far], [], [])[0][0]).recv(1 << 20):
+            while data := (source := select.select([near, far], [], [])[0][0]).recv(_PART_BYTES):
                 if source is far:
                     data, position = self.change(position, data), position + len(data)
                 if data is None:
