@@ -3,7 +3,7 @@
 They expect the error from the first request of start(). If the server rejects the password before that request is
 queued, start() reports a timeout instead."""
 
-import time
+import select
 
 import pytest
 from kazoo.protocol.connection import ConnectionHandler
@@ -14,9 +14,7 @@ def authenticate_after_the_first_request(request, monkeypatch):
     authenticate = ConnectionHandler._authenticate_with_sasl
 
     def wait_and_authenticate(connection, *arguments):
-        deadline = time.monotonic() + 5
-        while not connection.client._queue and time.monotonic() < deadline:
-            time.sleep(0.01)
+        select.select([connection._read_sock], [], [], 5)  # readable once a request is queued
         authenticate(connection, *arguments)
 
     if request.node.name == 'test_invalid_sasl_auth':
