@@ -34,7 +34,7 @@ class Result(NamedTuple):
         """An exception covers only a stop with the expected message, and never a loss."""
         exception = EXCEPTIONS.get(self.name)
         return bool(exception and self.paddock.problem in (EXITS, NO_LEADER, STAYS_OUT) and
-                    exception.needed_step in self.plan and re.search(exception.message, self.paddock.details))
+                    re.search(exception.needed_steps, self.plan) and re.search(exception.message, self.paddock.details))
 
     def verdict(self):
         if BROKEN in (self.paddock.problem, self.zookeeper and self.zookeeper.problem):

@@ -17,7 +17,7 @@ class Protection(NamedTuple):
     event: str
     at_stake: str
     message: str  # a regular expression for what the server must report
-    needed_step: str = ''  # the exception applies only to plans that have this step
+    needed_steps: str = ''  # a regular expression; the exception applies only to plans that contain it
 
 
 SOLE = 'standaloneEnabled=false'
@@ -215,7 +215,7 @@ EXCEPTIONS = {
         'has no vote.*Start the members that are away'),
     'restore-without-observer': Protection(
         'The leader provably has another history', 'the last copy of the writes of an epoch that the restored voters use again',
-        'hold different transactions', '; crash '),
+        'hold different transactions', 'save all; .*crash .*; stop all'),
     'restore-beside-observer': Protection(
         'The leader lacks a write that this running member has seen committed', 'the last copy of the writes since the backup',
         'lacks writes that this member has seen committed'),
@@ -240,7 +240,7 @@ EXCEPTIONS = {
     # Not in the second tier: a voter that crashes too forgets which list the crashed leader had.
     **dict.fromkeys(('crash-while-growing', 'crash-after-shrinking'), Protection(
         'Two of three voters crash while the lists differ', 'writes that the leader may have committed with the other servers alone',
-        'no leader is elected', '; crash ')),
+        'no leader is elected', r'crash \w+; (revive; |retire 45; )?flood L|flood L; crash ')),
 }
 
 

@@ -5,7 +5,7 @@ import pytest
 from harness.waiting import PATIENCE
 from operations import outcomes
 from operations.administrator import Administrator
-from operations.outcomes import BROKEN, DIVERGES, EXITS, LOSES, NO_LEADER, TWO_LEADERS, WELL, Outcome, Result
+from operations.outcomes import BROKEN, DIVERGES, EXITS, LOSES, NO_LEADER, STAYS_OUT, TWO_LEADERS, WELL, Outcome, Result
 from operations.procedures import EXCEPTIONS, PROCEDURES, draw
 
 # Procedures with their seeds. Each ends well whoever wins an election, and however long a step takes.
@@ -78,7 +78,14 @@ def test_verdict(ours, theirs, details, verdict):
 def test_a_single_crash_during_growth_has_no_exception():
     failure = result('crash-while-growing', NO_LEADER, WELL, 'no leader is elected')
     assert failure._replace(plan=draw('crash-while-growing', 0)).verdict() == outcomes.FAILED
+    assert failure._replace(plan='crash 2; revive; write; flood L').verdict() == outcomes.FAILED
     assert failure._replace(plan='flood L; crash 2').verdict() == outcomes.EXCEPTED
+
+
+def test_an_observer_may_refuse_a_restore_only_after_an_election_since_the_copy():
+    failure = result('restore-without-observer', STAYS_OUT, WELL, 'hold different transactions')
+    assert failure._replace(plan='save all; crash leader; write; stop all; start all').verdict() == outcomes.EXCEPTED
+    assert failure._replace(plan='save all; write; stop all; start all; crash leader').verdict() == outcomes.FAILED
 
 
 def test_the_table_begins_with_the_procedures_in_which_paddock_is_worse():
