@@ -16,6 +16,7 @@ enum {
     STEP_BYTES = 256 * 1024,
     OPEN_PAGES_BYTES = 1024 * 1024,      /* each size of cells has a page that is being filled */
     SEGMENT_GAPS_BYTES = 1024 * 1024,    /* less is not worth a compaction */
+    FREED_BYTES_MIN = 16 * 1024 * 1024,  /* that a compaction far below the limit must free */
     TRIM_BYTES_MIN = 16 * 1024 * 1024,   /* of growth between two trims */
     SLOT_BYTES = sizeof(zk_znode_t) + 8, /* and its part of the index */
     ENTRY_BYTES = 96                     /* in the map of a session's ephemerals, or of the reaper */
@@ -131,7 +132,8 @@ static bool is_above_limit(const zk_tree_t *tree, int divisor)
 /* The more gaps are tolerated, the less is copied to free them. */
 static bool segments_need_compaction(const zk_tree_t *tree)
 {
-    return (segment_gaps_exceed(tree, 4) && segment_gap_bytes(tree) > tree->bytes_max / 16) ||
+    return (segment_gaps_exceed(tree, 1) && segment_gap_bytes(tree) > FREED_BYTES_MIN) ||
+           (segment_gaps_exceed(tree, 4) && segment_gap_bytes(tree) > tree->bytes_max / 16) ||
            (segment_gaps_exceed(tree, 32) && is_above_limit(tree, 16));
 }
 
@@ -198,16 +200,15 @@ void zk_tree_bound_memory(zk_tree_t *tree)
     memory = zk_tree_memory(tree);
     trim_heap_after_growth(tree, memory.used_bytes);
     tree->held_bytes = memory.used_bytes + memory.idle_bytes;
-    if (tree->held_bytes <= before || tree->held_bytes <= tree->bytes_max)
-        return;
-    while (is_above_limit(tree, 8)) {
+    /* An operation frees only what it has added, so that it does not wait for all that a lowered limit requires. */
+    while (tree->held_bytes > greater(before, tree->bytes_max) && is_above_limit(tree, 8)) {
         if (segment_gaps_exceed(tree, 32))
             compact_segments(tree);
         else if (cells_need_compaction(tree))
             compact_cells(tree);
         else
             break; /* the rest is in free slots */
+        memory = zk_tree_memory(tree);
+        tree->held_bytes = memory.used_bytes + memory.idle_bytes;
     }
-    memory = zk_tree_memory(tree);
-    tree->held_bytes = memory.used_bytes + memory.idle_bytes;
 }

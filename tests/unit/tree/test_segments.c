@@ -141,14 +141,37 @@ static void the_slots_of_deleted_znodes_count_until_they_are_used_again(void)
     CU_ASSERT_EQUAL(zk_tree_counted_bytes(tree, SMALL_LIMIT_BYTES), zk_tree_memory(tree).used_bytes);
 }
 
-static void deletions_far_below_the_limit_cause_no_compaction(void)
+/* Creates COUNT values of 50 KB far below the limit, and deletes three of every four. */
+static void leave_gaps(int count)
 {
     zk_tree_limit_memory(fixture_tree(), 64 * LIMIT_BYTES);
-    for (int i = 1; i <= 400; i++)
+    for (int i = 1; i <= count; i++)
         put(i, 50000);
-    for (int i = 1; i <= 400; i++)
+    for (int i = 1; i <= count; i++)
         if (i % 4 != 0)
             remove_if_present(i);
+}
+
+static void large_gaps_are_freed_far_below_the_limit(void)
+{
+    leave_gaps(1200);
+    while (zk_tree_needs_compaction(fixture_tree()))
+        zk_tree_compact(fixture_tree());
+    CU_ASSERT_TRUE(zk_tree_memory(fixture_tree()).idle_bytes < 17 * MIB);
+}
+
+static void a_write_does_not_compact_the_whole_tree_after_its_limit_is_lowered(void)
+{
+    leave_gaps(1200);
+    zk_tree_limit_memory(fixture_tree(), 2 * LIMIT_BYTES);
+    put(1, MIB); /* fits no gap */
+    CU_ASSERT_TRUE(zk_tree_memory(fixture_tree()).idle_bytes > 32 * MIB);
+    CU_ASSERT_TRUE(zk_tree_needs_compaction(fixture_tree()));
+}
+
+static void small_gaps_far_below_the_limit_cause_no_compaction(void)
+{
+    leave_gaps(400);
     CU_ASSERT_TRUE(zk_tree_memory(fixture_tree()).idle_bytes > 2 * zk_tree_memory(fixture_tree()).used_bytes);
     CU_ASSERT_FALSE(zk_tree_needs_compaction(fixture_tree()));
 }
@@ -210,7 +233,10 @@ static const zk_test_t tests[] = {
     {"shared values outlast a compaction", shared_values_outlast_a_compaction},
     {"the slots of deleted znodes count until they are used again",
      the_slots_of_deleted_znodes_count_until_they_are_used_again},
-    {"deletions far below the limit cause no compaction", deletions_far_below_the_limit_cause_no_compaction},
+    {"large gaps are freed far below the limit", large_gaps_are_freed_far_below_the_limit},
+    {"a write does not compact the whole tree after its limit is lowered",
+     a_write_does_not_compact_the_whole_tree_after_its_limit_is_lowered},
+    {"small gaps far below the limit cause no compaction", small_gaps_far_below_the_limit_cause_no_compaction},
     {"large values can use the gaps between ACLs", large_values_can_use_the_gaps_between_acls},
     {"the maps of ephemerals and containers shrink", the_maps_of_ephemerals_and_containers_shrink},
     {NULL, NULL}};
