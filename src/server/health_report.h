@@ -44,6 +44,7 @@ typedef struct zk_health_readings {
     int64_t outstanding;
     bool is_tree_full, is_learner;
     int64_t tree_bytes, tree_bytes_max, watch_bytes_max, open_files, open_files_max;
+    int64_t tree_kept_bytes;                      /* the part of tree_bytes that deleted znodes keep */
     int64_t rejected_writes, watch_bytes;         /* in the last five minutes */
     int64_t fsyncs, slow_fsyncs, wrong_passwords; /* in the last ten minutes */
     int64_t lost_leaders;                         /* in the last hour */

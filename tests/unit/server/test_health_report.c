@@ -122,7 +122,9 @@ static void a_full_tree_is_critical_only_where_it_rejects_writes(void)
     readings.is_tree_full = true;
     CU_ASSERT(finds(ZK_HEALTH_CRITICAL, "are rejected") && !answer.is_disk_unusable);
     readings.is_learner = true;
-    CU_ASSERT(finds(ZK_HEALTH_WARNING, "if this member leads"));
+    CU_ASSERT(finds(ZK_HEALTH_WARNING, "if this member leads") && !advises("restart"));
+    readings.tree_kept_bytes = 20 << 20;
+    CU_ASSERT(advises("Deleted znodes still count with 20 MiB"));
 }
 
 static void trends_expire_and_survive_a_reset_of_their_counter(void)
