@@ -64,7 +64,7 @@ static void explain_refused(zk_tls_side_t *side, const char *alert)
                        "the client refuses our certificate (%s): its trust store needs the "
                        "authority that has issued it, and "
                        "the certificate the host name that the client connects to; or it has "
-                       "expired",
+                       "expired, or lacks the usage serverAuth",
                        alert);
     else if (SSL_get_certificate(side->ssl) == NULL)
         zk_tls_explain(side,
@@ -73,7 +73,8 @@ static void explain_refused(zk_tls_side_t *side, const char *alert)
     else
         zk_tls_explain(side,
                        "the server refuses our certificate (%s): its trust store needs the "
-                       "authority that has issued it, or it has expired; the server's log tells",
+                       "authority that has issued it, or it has expired, or lacks the usage "
+                       "clientAuth; the server's log tells",
                        alert);
 }
 
