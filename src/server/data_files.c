@@ -39,6 +39,9 @@ void zk_server_watch_files(zk_server_t *server)
     const zk_log_state_t now = {.is_lost = zk_snapshot_thread_is_log_lost(server->snapshots),
                                 .has_waiting_write = zk_disk_thread_awaits_files(server->disk)};
 
+    if (zk_snapshot_thread_has_late_logs(server->snapshots)) /* with a code after which supervisors restart it */
+        zk_server_fail(server, ZK_EXIT_UNEXPECTED, PLAT_SERVICE_EVENT_DISK, "main",
+                       "the transaction logs that were missing at the start have returned; start the server again");
     if (zk_restore_is_freezing(server))
         return;
     if (now.has_waiting_write != before.has_waiting_write ||

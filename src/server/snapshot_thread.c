@@ -16,6 +16,7 @@
 #include "base/plat.h"
 #include "server/space.h"
 #include "store/extra.h"
+#include "store/owner.h"
 #include "wire/health.h"
 
 enum {
@@ -94,7 +95,7 @@ struct zk_snapshot_thread {
     bool has_purge_failed;   /* the last one for space */
     bool has_repair_failed;  /* the last snapshot for lost files */
     /* both threads */
-    atomic_bool has_waiting_write, is_check_queued, is_log_lost, has_saved_again;
+    atomic_bool has_waiting_write, is_check_queued, is_log_lost, has_saved_again, has_late_logs;
     atomic_int looks; /* requested and not done */
     atomic_int loss;  /* a zk_files_loss_t */
     atomic_int space_level; /* a zk_space_level_t */
@@ -111,7 +112,7 @@ static void check_files(zk_snapshot_thread_t *thread)
 {
     const bool has_waiting_write = atomic_load(&thread->has_waiting_write);
     const bool is_receiving = thread->is_received && thread->file_pool != NULL;
-    bool is_log_lost, was_log_lost;
+    bool is_log_lost, was_log_lost, has_late_logs;
     zk_files_loss_t loss, before;
     apr_pool_t *scratch;
     zk_note_t note;
@@ -119,7 +120,12 @@ static void check_files(zk_snapshot_thread_t *thread)
 
     apr_pool_create_ex(&scratch, thread->pool, zk_pool_abort, NULL);
     loss = zk_needed_check(thread->store, has_waiting_write || is_receiving, scratch, &note);
+    has_late_logs = loss == ZK_FILES_DETACHED && zk_owner_has_awaited_logs(thread->store, scratch);
     apr_pool_destroy(scratch);
+    if (has_late_logs) {
+        atomic_store(&thread->has_late_logs, true);
+        return;
+    }
     thread->has_repair_failed &= is_repairable(loss);
     is_log_lost = zk_needed_is_beyond_repair(thread->store) || (has_waiting_write && thread->has_repair_failed);
     was_log_lost = atomic_exchange(&thread->is_log_lost, is_log_lost);
@@ -626,6 +632,11 @@ void zk_snapshot_thread_check_files(zk_snapshot_thread_t *thread, bool has_waiti
     atomic_store(&thread->has_waiting_write, has_waiting_write);
     if (!atomic_exchange(&thread->is_check_queued, true))
         put_job(thread, (snapshot_job_t){.kind = JOB_CHECK});
+}
+
+bool zk_snapshot_thread_has_late_logs(zk_snapshot_thread_t *thread)
+{
+    return atomic_load(&thread->has_late_logs);
 }
 
 bool zk_snapshot_thread_is_log_lost(zk_snapshot_thread_t *thread)

@@ -73,6 +73,7 @@ struct zk_store {
     const char *log_dir;
     bool separate;             /* the two are different directories */
     zk_history_ids_t snapshots_history, logs_history; /* of separate directories */
+    int64_t awaited_id;        /* the history of the logs that were missing at the start; 0: none were */
     bool is_standalone_run;    /* on a member's data (standalone_run.c) */
     bool has_standalone_past;  /* a member has started with the writes of such a run */
     int64_t standalone_zxid;   /* at which that run began */

@@ -90,8 +90,15 @@ void zk_owner_choose_history(zk_store_t *store, apr_pool_t *scratch)
     logs->used_id = has_logs || snapshot_zxid > 0 || awaits_logs ? logs->id
                     : before.used_id != 0                        ? before.used_id
                                                                  : before.id;
-    if (!awaits_logs)
+    if (awaits_logs)
+        store->awaited_id = snapshots->id;
+    else
         snapshots->id = logs->id;
+}
+
+bool zk_owner_has_awaited_logs(const zk_store_t *store, apr_pool_t *scratch)
+{
+    return store->awaited_id != 0 && read_history(store->log_dir, scratch).id == store->awaited_id;
 }
 
 bool zk_owner_has_history(const char *dir, apr_pool_t *scratch)

@@ -18,6 +18,9 @@ bool zk_owner_has_history(const char *dir, apr_pool_t *scratch);
 /* Has STORE replaced a log directory, and is this not the replacement? */
 bool zk_owner_has_replaced_logs(const zk_store_t *store, apr_pool_t *scratch);
 
+/* Are the logs that were missing when STORE was opened now at their path? */
+bool zk_owner_has_awaited_logs(const zk_store_t *store, apr_pool_t *scratch);
+
 /* Before STORE, which awaits its logs, installs a leader's snapshot: give up the former log directory. */
 apr_status_t zk_owner_adopt_log_dir(zk_store_t *store, apr_pool_t *scratch, zk_note_t *note);
 

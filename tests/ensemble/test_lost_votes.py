@@ -189,6 +189,28 @@ def test_log_volumes_that_are_late_on_all_members_lose_nothing(ours):
     assert stat_of(launch(ensemble, 1, 2).settle()[2], '/lost')
 
 
+@pytest.mark.parametrize('late', [(1,), (1, 2, 3)], ids=['one', 'all'])
+def test_a_member_exits_for_a_restart_when_its_late_log_volume_is_mounted(ours, late):
+    ensemble = with_log_volumes(ours).start(leader=3)
+    create(ensemble[1], '/first')
+    for sid in late:
+        ensemble[sid].stop()
+    for sid in late:
+        unmount(ensemble[sid])
+        ensemble[sid].launch().wait_for_log('The latest transaction logs are missing')
+        ensemble[sid].wait_for_log('This server has no state that counts')
+    if len(late) == 1:
+        create(ensemble.settle()[1], '/first/meanwhile')
+    for member in (ensemble[sid] for sid in late):
+        log_dir = Path(member.cfg['dataLogDir'])
+        with member.paused():
+            log_dir.rename(member.home + '/covered')
+            Path(member.home, 'volume').rename(log_dir)
+        assert member.wait_for_exit() == 1 and 'have returned; start the server again' in member.log()
+    create(launch(ensemble, *late).settle()[1], '/first/last' if len(late) > 1 else '/first/meanwhile/last')
+    same_tree(ensemble)
+
+
 @pytest.mark.parametrize('is_replaced_twice', [False, True])
 def test_a_log_volume_that_returns_after_its_replacement_has_no_vote(ours, is_replaced_twice):
     ensemble = with_log_volumes(ours).start(leader=3)
