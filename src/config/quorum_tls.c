@@ -222,7 +222,8 @@ static void say_refused(zk_config_t *config, const zk_tls_settings_t *settings)
 static const char *find_fault(const zk_config_t *config, const apr_array_header_t *chain, bool checks_host,
                               const char *refusal, apr_pool_t *pool)
 {
-    const char *lacking = refusal == NULL && checks_host && config->quorum_ssl_verifies
+    const char *lacking = refusal == NULL && checks_host && config->quorum_ssl_verifies &&
+                                  !atomic_load(config->has_moved)
                               ? find_lacking_hosts(config, APR_ARRAY_IDX(chain, 0, zk_tls_description_t).proof, pool)
                               : NULL;
 
@@ -260,6 +261,7 @@ apr_status_t zk_config_open_quorum_tls(zk_config_t *config, const char *name, zk
                               config->ssl_quorum ? "sslQuorum" : "portUnification", note);
     if (rv == APR_SUCCESS) {
         say_refused(config, &settings);
+        config->has_moved = apr_pcalloc(config->pool, sizeof(*config->has_moved));
         zk_tls_set_judge(config->quorum_tls, judge_renewal, config);
     }
     return rv;

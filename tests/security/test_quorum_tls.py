@@ -135,6 +135,16 @@ def test_a_renewal_that_cannot_work_is_not_applied(secure, authority, ours, host
     assert ensemble.settle().leader().sid != 3
 
 
+def test_a_renewal_need_not_be_for_a_host_that_reconfig_has_replaced(authority, ours):
+    ensemble = Reconfigurable([ours] * 3, cfg={**authority.settings(prefix='ssl.quorum.'), 'sslQuorum': 'true'})
+    own = ensemble[1].cfg[KEY_STORE] = authority.issue('moving', '/O=Example/CN=first', certificates.HERE)
+    ensemble.start(leader=3)
+    ensemble[1].host = 'localhost'
+    ensemble.change(joining=(1,))
+    os.replace(authority.issue('moved', '/O=Example/CN=second', 'DNS:localhost'), own)
+    ensemble[1].wait_for_log('were read again')
+
+
 def test_a_port_for_both_kinds_recognises_tls_whose_first_bytes_come_one_by_one(secure, authority, ours):
     member = secure([ours] * 3, TAKES_TLS)[3].launch()
     arrived, leaving = ssl.MemoryBIO(), ssl.MemoryBIO()
