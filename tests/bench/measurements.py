@@ -13,6 +13,8 @@ from dataclasses import dataclass
 from typing import Callable
 
 from bench import capacity, ensemble, fairness, loads, pauses, scale, shapes, snapshot_times, systems, testbed, threads, turns
+from harness import wire
+from harness.client import Client
 from harness.disruptions import DISRUPTIONS
 
 ZOOKEEPERS = ("paddock", "before", *loads.JVMS)
@@ -23,6 +25,7 @@ READS, WRITES, MIX = (["--mix", shares] for shares in ("get=1", "set=1", "get=9,
 ONE_BY_ONE = ["--conns", "1", "--window", "1"]
 FIXED_RATE = 3000
 TURNS_MIN = 5
+COMPACTED_SIZES = (400, 2000, 100000)
 
 
 @dataclass
@@ -171,6 +174,21 @@ def children(count):
                 result["list"] = server.load(one)
             result["others"] = systems.figures(others.result)
         return result
+    return measure
+
+
+def compaction(size):
+    """Reads beside the deletion of three in four znodes of SIZE bytes, in a tree that is near its limit."""
+    def measure(place, system):
+        with place.start(system, {"treeMemoryLimitInMb": "256", "snapSizeLimitInKb": "-1", **NO_SNAPSHOTS}) as server:
+            loads.fill(place.zkload, server.port, (192 << 20) // (size + 100), ["--root", "/tree", "--size", str(size)])
+            client = Client(server.server)
+            paths = [f"/tree/{parent}/{name}" for parent in client.children("/tree") for name in client.children(f"/tree/{parent}")]
+            os.sync()
+            full_kb = loads.resident_kb(server.pid)
+            with place.beside(server.port, ["--mix", "get=1", "--conns", "1", "--rate", "1000"], 10) as reads:
+                client.do_all(wire.DELETE, (wire.path_version(path) for number, path in enumerate(paths) if number % 4))
+            return {"get": {**systems.figures(reads.result), "freed_mb": (full_kb - loads.resident_kb(server.pid)) / 1024}}
     return measure
 
 
@@ -424,6 +442,7 @@ MEASUREMENTS = [
            is_long=True),
     *curve("children", "children", children, (10, 1000, 10000, 100000, 1000000), (10, 100000), 100000,
            is_long=True),
+    *(Measurement(f"compaction: {size} bytes", OURS, compaction(size), (), is_asked_for=True) for size in COMPACTED_SIZES),
     Measurement("turns: connections", OURS, connections_in_turns, is_asked_for=True),
     Measurement("turns: znodes", OURS, znodes_in_turns(("get", "set"), NO_SNAPSHOTS, 6), (), True, is_asked_for=True),
     # Long enough for several snapshots of the large tree, each of which halves its rate for seconds.

@@ -5,7 +5,7 @@ import statistics
 from dataclasses import dataclass
 
 from bench import capacity, loads, scale, shapes, threads
-from bench.measurements import FLOODS, MEASUREMENTS, threads_name
+from bench.measurements import COMPACTED_SIZES, FLOODS, MEASUREMENTS, threads_name
 from bench.systems import NAMES
 from bench.warmup import compiler_percent
 from harness.disruptions import DISRUPTIONS
@@ -85,6 +85,9 @@ SNAPSHOTS = [
     Row("p99.9 latency, without snapshots", "writes during snapshots", "without", "p999_us", time_us, True),
     Row("p99.9 latency, while snapshots are written", "writes during snapshots", "with", "p999_us", time_us, True),
 ]
+COMPACTION = [Row(f"values of {size:,} bytes: {label}", f"compaction: {size} bytes", "get", figure, text)
+              for size in COMPACTED_SIZES for label, figure, text in (
+                  ("p99 read latency", "p99_us", time_us), ("slowest read", "max_us", time_us), ("memory freed", "freed_mb", megabytes))]
 THREE_SERVERS = [
     Row("synced writes per second", "three servers, writes", "load"),
     Row("90 % reads, 10 % writes, per second", "three servers, 90 % reads", "load"),
@@ -439,6 +442,7 @@ SECTIONS = {
     "connections": [plot("connections", "Throughput and CPU time against the number of connections")],
     "znodes": [table(ZNODES), plot("znodes", "CPU time and memory against the number of znodes")],
     "memory": [table(MEMORY)],
+    "compaction": [table(COMPACTION, ratio=False)],
     "children": [plot("children", "CPU time and latency against the number of children")],
     "in turns": [turns],
     "snapshots": [table(SNAPSHOTS), plot("snapshot", "Writes per second while snapshots are written")],
