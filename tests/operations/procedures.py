@@ -60,6 +60,8 @@ PROCEDURES = {name: Procedure(title, plan) for name, title, plan in (
      'static; deploy 1; list 123; restart 1; start 2'),
     ('sole-two-of-three', 'A sole voter grows to three, and the third is not running yet',
      f'static {SOLE}; deploy 1; list 123; restart 1; start 2'),
+    ('restored-two-of-three', 'A restored standalone server grows to three, and the third is not running yet',
+     'static; deploy 1; save 1; stop 1; recover 1 1; start 1; write; list 123; restart 1; start 2'),
     ('standalone-to-three', 'A standalone server grows to three, and starts first',
      'static; deploy 1; list 123; restart 1; start 23'),
     ('standalone-by-one', 'A standalone server grows to two and three',
@@ -95,6 +97,8 @@ PROCEDURES = {name: Procedure(title, plan) for name, title, plan in (
     ('disk-while-down', "A member's disk is replaced while another member is down",
      'deploy 123; stop G; write; stop F; empty F both parent; start F'),
     ('log-disk', "A member's log disk is replaced", 'split; deploy 123; stop 1; empty 1 log parent; write; start 1'),
+    ('two-log-disks', 'The log disks of two members are replaced at once',
+     'split; deploy 123; stop all; empty 23 log parent; start all'),
     ('log-disk-not-persistent', 'Every member loses its logs in a rolling restart',
      'split; deploy 123; ' + '; '.join(f'stop {name}; empty {name} log parent; start {name}; check' for name in '123')),
     ('data-disk', "A member's snapshot disk is replaced", 'split; deploy 123; stop 1; empty 1 data parent; write; start 1'),
@@ -210,9 +214,12 @@ EXCEPTIONS = {
     'disk-while-down': Protection(
         'No majority has data, and a member is down', 'writes that were only on the replaced disk and on the member that is down',
         'has no vote.*Start the members that are away'),
-    'sole-two-of-three': Protection(
+    **dict.fromkeys(('sole-two-of-three', 'restored-two-of-three'), Protection(
         'No majority has data, and a member is down', 'writes of the absent member, because a new server looks like one that has lost its disk',
-        'has no vote.*Start the members that are away'),
+        'has no vote.*Start the members that are away')),
+    'two-log-disks': Protection(
+        'The only copy of the data is damaged', 'writes that are only in those logs, if their volumes are mounted late',
+        'transaction logs are missing'),
     'restore-without-observer': Protection(
         'The leader provably has another history', 'the last copy of the writes of an epoch that the restored voters use again',
         'hold different transactions', 'save all; .*crash .*; stop all'),
