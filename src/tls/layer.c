@@ -189,12 +189,11 @@ static zk_proof_t *make_proof(const zk_tls_side_t *side)
 /* Count a message without application data, such as a key update.  OpenSSL handles any number of them in one read. */
 static void count_control(int is_sent, int version, int type, const void *bytes, size_t size, SSL *ssl, void *baton)
 {
-    zk_tls_side_t *side = SSL_get_app_data(ssl);
+    zk_tls_side_t *side = baton;
 
     (void)version;
     (void)bytes;
     (void)size;
-    (void)baton;
     if (is_sent || (type != SSL3_RT_HANDSHAKE && type != SSL3_RT_ALERT) || ++side->controls <= CONTROLS_MAX)
         return;
     zk_tls_explain(side, "the other side has sent more than %d key updates or other control messages at once",
@@ -213,6 +212,7 @@ static apr_status_t shake(zk_stream_t *stream, zk_tls_side_t *side)
     if (result == 1) {
         side->proof = make_proof(side);
         SSL_set_msg_callback(side->ssl, count_control);
+        (void)SSL_set_msg_callback_arg(side->ssl, side);
         stream->read_events = APR_POLLIN;
         stream->write_events = APR_POLLOUT;
         return APR_SUCCESS;
