@@ -109,7 +109,7 @@ typedef struct zk_config {
     int64_t server_id;                    /* of dataDir/myid; -1 when there is none */
     zk_tls_t *client_tls;         /* for the ports of clients; NULL: none, or no file was read */
     zk_tls_t *quorum_tls;         /* the same between servers */
-    atomic_bool *has_moved;       /* with quorum_tls: a reconfiguration has changed this server's addresses */
+    atomic_bool *has_moved;       /* with quorum_tls: a reconfiguration has changed this server's hosts */
     zk_tls_t *admin_tls;          /* the same for administration by HTTP */
     zk_tls_t *metrics_tls;        /* the same for Prometheus */
     zk_jaas_t *jaas;              /* the JAAS file; NULL: none is named, or no file was read */

@@ -10,7 +10,7 @@ import pytest
 from ensemble import shadows
 from ensemble.lists import Reconfigurable
 from harness import certificates, cleanup, options
-from harness.network import is_listening
+from harness.network import free_port, is_listening
 from harness.processes import run
 from harness.server import JAVA
 from harness.waiting import PATIENCE, let_pass, wait_for
@@ -135,14 +135,18 @@ def test_a_renewal_that_cannot_work_is_not_applied(secure, authority, ours, host
     assert ensemble.settle().leader().sid != 3
 
 
-def test_a_renewal_need_not_be_for_a_host_that_reconfig_has_replaced(authority, ours):
+@pytest.mark.parametrize('changes_host', [True, False], ids=['host', 'port'])
+def test_a_renewal_need_not_be_for_a_host_that_reconfig_has_replaced(authority, ours, changes_host):
     ensemble = Reconfigurable([ours] * 3, cfg={**authority.settings(prefix='ssl.quorum.'), 'sslQuorum': 'true'})
     own = ensemble[1].cfg[KEY_STORE] = authority.issue('moving', '/O=Example/CN=first', certificates.HERE)
     ensemble.start(leader=3)
-    ensemble[1].host = 'localhost'
+    if changes_host:
+        ensemble[1].host = 'localhost'
+    else:
+        ensemble[1].quorum_port = free_port()
     ensemble.change(joining=(1,))
     os.replace(authority.issue('moved', '/O=Example/CN=second', 'DNS:localhost'), own)
-    ensemble[1].wait_for_log('were read again')
+    ensemble[1].wait_for_log('were read again' if changes_host else 'not for the host 127.0.0.1')
 
 
 def test_a_port_for_both_kinds_recognises_tls_whose_first_bytes_come_one_by_one(secure, authority, ours):
