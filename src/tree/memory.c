@@ -200,7 +200,7 @@ void zk_tree_bound_memory(zk_tree_t *tree)
     memory = zk_tree_memory(tree);
     trim_heap_after_growth(tree, memory.used_bytes);
     tree->held_bytes = memory.used_bytes + memory.idle_bytes;
-    /* An operation frees only what it has added, so that it does not wait for all that a lowered limit requires. */
+    /* It suffices to free what the operation has added.  Background steps do the rest after a limit is lowered. */
     while (tree->held_bytes > greater(before, tree->bytes_max) && is_above_limit(tree, 8)) {
         if (segment_gaps_exceed(tree, 32))
             compact_segments(tree);
