@@ -220,6 +220,10 @@ EXCEPTIONS = {
     'two-log-disks': Protection(
         'The only copy of the data is damaged', 'writes that are only in those logs, if their volumes are mounted late',
         'transaction logs are missing'),
+    # ZooKeeper loses these writes, unless the new leader crashes before it has synchronized the member that has them.
+    **dict.fromkeys(('standalone-last', 'sole-last', 'standalone-and-back', 'sole-and-back'), Protection(
+        'The leader provably has another history', 'the last copy of the writes that one server has acknowledged alone',
+        'not known to have|hold different transactions', '; crash ')),
     'restore-without-observer': Protection(
         'The leader provably has another history', 'the last copy of the writes of an epoch that the restored voters use again',
         'hold different transactions', 'save all; .*crash .*; stop all'),
