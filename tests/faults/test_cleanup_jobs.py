@@ -166,6 +166,21 @@ def test_a_running_server_replaces_lost_files(ours, loss):
     assert names(server.start()) == set('abcd')
 
 
+@pytest.mark.parametrize('lose', [Path.unlink, lambda file: os.truncate(file, 0)], ids=['deleted', 'emptied'])
+def test_the_newest_snapshot_and_the_open_log_are_replaced_beside_older_snapshots(ours, lose):
+    server = Server(ours).start()
+    Client(server).create('/a')
+    server.stop()
+    client = Client(start_and_wait_for_snapshot(server))
+    client.create('/b')
+    with server.paused():
+        lose(snapshots(server)[-1])
+        lose(logs(server)[-1])
+    client.create('/c')
+    server.kill()
+    assert names(server.start()) == set('abc')
+
+
 @pytest.mark.parametrize('loss', ['open log', 'emptied open log'])
 def test_files_that_are_lost_just_before_a_stop_are_replaced(ours, loss):
     server = Server(ours).start()

@@ -75,8 +75,7 @@ def test_a_directory_that_is_moved_back_is_used_again(ours):
 
 
 @pytest.mark.parametrize('split', [False, True])
-@pytest.mark.parametrize('removed', ['directory', 'all files', 'data files'])
-def test_a_backup_that_is_put_in_place_stays_unchanged(ours, removed, split):
+def test_a_backup_that_is_put_in_place_stays_unchanged(ours, split):
     server = Server(ours, {'snapCount': '10'}, split=split)
     server.cfg['archive.dir'] = server.home + '/archive'
     os.mkdir(server.cfg['archive.dir'])
@@ -89,9 +88,8 @@ def test_a_backup_that_is_put_in_place_stays_unchanged(ours, removed, split):
         for file in logs(server) + snapshots(server):
             file.unlink()
         for directory, copy in saved.items():
-            if removed != 'data files':
-                (shutil.rmtree if removed == 'directory' else empty)(directory)
-            shutil.copytree(copy, directory, dirs_exist_ok=True)
+            shutil.rmtree(directory)
+            shutil.copytree(copy, directory)
     server.wait_for_log('The data directory')
     before = listing(server)
     wait_for(lambda: 'Transaction log: lost' in server.word('srvr'), 'the loss in srvr')

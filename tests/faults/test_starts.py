@@ -113,6 +113,24 @@ def test_a_member_without_the_mount_of_its_snapshots_keeps_its_logs(ours):
     assert read(one.start()) == written
 
 
+def test_logs_below_a_mount_point_do_not_continue_the_first_snapshot(ours):
+    server = Server(ours, NO_PURGE, split=True).start()
+    write(server, {'/leftover': b''})
+    server.stop()
+    log_dir, home = server.cfg['dataLogDir'], Path(server.home)
+    shutil.rmtree(server.data_dir)
+    os.rename(log_dir, home / 'below')
+    written = write(server.start(), {'/production': b''})
+    server.stop()
+    os.rename(log_dir, home / 'volume')
+    os.rename(home / 'below', log_dir)
+
+    assert_refused(server, 'different histories')
+    shutil.rmtree(log_dir)
+    os.rename(home / 'volume', log_dir)
+    assert read(server.start()) == written
+
+
 def test_neither_the_server_nor_the_tools_combine_two_histories(ours, build):
     server = Server(ours, NO_PURGE, split=True).start()
     write(server, {'/older': b''})
