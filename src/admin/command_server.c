@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/log.h"
+#include "zab/refusal.h"
 
 enum { DIGESTS_MAX = 1024, DIGESTS_PER_STEP = 200 };
 
@@ -96,8 +97,8 @@ bool zk_command_environment(zk_command_t *command, const zk_admin_facts_t *facts
 
 bool zk_command_ruok(zk_command_t *command, const zk_admin_facts_t *facts)
 {
-    (void)command;
-    (void)facts;
+    if (zk_zab_refusal(zk_replica_zab(facts->replica)) != NULL) /* in read-only mode */
+        zk_command_fail(command, "This server refuses to follow its leader");
     return false;
 }
 

@@ -165,6 +165,17 @@ def mount(member):
     Path(member.home, 'volume').rename(member.cfg['dataLogDir'])
 
 
+@pytest.mark.parametrize('path', ['/new-disk', None], ids=['another path', 'no dataLogDir'])
+def test_a_member_joins_after_its_log_disk_was_replaced_under_another_path(ours, path):
+    ensemble = with_log_volumes(ours).start()
+    create(ensemble[1], '/kept')
+    ensemble[1].stop()
+    shutil.rmtree(ensemble[1].cfg['dataLogDir'])
+    ensemble[1].cfg['dataLogDir'] = path and ensemble[1].home + path
+    ensemble[1].launch().wait_for_log('This server has no state that counts')
+    assert '/kept' in same_tree(ensemble.settle())
+
+
 def test_a_member_with_a_new_log_disk_joins_but_elects_nobody(ours):
     ensemble = acknowledge_without_server_2(with_log_volumes(ours))
     unmount(ensemble[1])

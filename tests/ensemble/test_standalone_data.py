@@ -62,8 +62,32 @@ def test_a_server_with_data_does_not_follow_an_ensemble_that_began_without_it(en
         launch(ensemble, 2, 3).settle()
     ensemble[1].launch().wait_for_log('refuses to follow')
     assert ensemble[1].role() is None
+    assert 'imok' not in ensemble[1].word('ruok') and ensemble[2].word('ruok') == 'imok'
     ensemble[1].stop()
     assert stat_of(Server(ensemble[1].kind, {'dataDir': ensemble[1].data_dir}).start(), '/kept')
+
+
+def test_a_server_from_a_machine_image_joins_a_larger_tree_and_keeps_its_znode_in_a_file(ensemble):
+    run_alone(ensemble[1], lambda client: client.create('/smoke-test'))
+    steps.create_many(launch(ensemble, 2, 3).settle()[2], 50)
+    assert not refuses_at_start(ensemble[1])
+    assert '/smoke-test' not in same_tree(ensemble)
+    assert any(b'/smoke-test' in file.read_bytes() for file in files_of(ensemble[1]).glob('*.unmerged'))
+
+
+def test_intact_members_elect_each_other_beside_one_that_ran_standalone(ensemble):
+    """Its sessions give server 1 the highest zxid, but it lacks a write."""
+    create(ensemble.start(leader=3)[1], '/before')
+    wait_until_logged(ensemble)
+    ensemble[1].stop()
+    create(ensemble[2], '/after')
+    same_tree(ensemble.up())
+    ensemble.kill_all()
+    run_alone(ensemble[1], sessions=30)
+    ensemble[1].launch().wait_for_log('LOOKING')
+    ensemble[2].launch().wait_for_log('refuses to follow server 1')
+    launch(ensemble, 3).settle([2, 3])
+    assert stat_of(ensemble[2], '/after')
 
 
 @pytest.mark.parametrize('work', [lambda client: client.set('/', b'kept'),

@@ -306,8 +306,8 @@ static void old_list_is_ahead(sim_t *sim, int variant)
     finish(sim, "124", "3");
 }
 
-/* Servers 4 and 5 have the list of five, and log proposals of server 2 that do not reach 1 and 3.  Then 2 crashes. */
-static void new_servers_are_ahead(sim_t *sim, int variant)
+/* Server 2 leads 1 and 3, and servers 4 and 5, with the list of five, follow it too. */
+static void begin_growth(sim_t *sim, int variant)
 {
     switch_off(sim, "345");
     edit(sim, "45", "12345", "");
@@ -315,6 +315,43 @@ static void new_servers_are_ahead(sim_t *sim, int variant)
     switch_on(sim, "345");
     expect_service(sim, "12345");
     story_commits(sim, variant);
+}
+
+/* Server 1 or 3 gets the list of five, and all servers have the same data. */
+static void restart_one_while_growing(sim_t *sim, int variant)
+{
+    begin_growth(sim, variant);
+    restart(sim, variant % 2 == 0 ? "1" : "3", "12345");
+    expect_service(sim, "12345");
+    story_hush(sim, true);
+    story_pass(sim, 100);
+}
+
+/* Only the longer list has a quorum, and the last running voter of the shorter one must not hold it back. */
+static void leader_stops_while_growing(sim_t *sim, int variant)
+{
+    restart_one_while_growing(sim, variant);
+    stop(sim, '2');
+    story_hush(sim, false);
+    expect_service(sim, variant % 2 == 0 ? "145" : "345");
+    finish(sim, "12345", "");
+}
+
+/* Each list has a quorum of its own, and only one of them may elect a leader. */
+static void all_restart_while_growing(sim_t *sim, int variant)
+{
+    restart_one_while_growing(sim, variant);
+    story_all_off(sim);
+    story_hush(sim, false);
+    story_all_on(sim);
+    expect_service(sim, variant % 2 == 0 ? "145" : "345");
+    finish(sim, "12345", "");
+}
+
+/* Servers 4 and 5 log proposals of server 2 that do not reach 1 and 3.  Then 2 crashes. */
+static void new_servers_are_ahead(sim_t *sim, int variant)
+{
+    begin_growth(sim, variant);
     sim_block(sim, 1, 0, true);
     sim_block(sim, 1, 2, true);
     story_pass(sim, 100);
@@ -387,6 +424,10 @@ const story_t sim_stories_lists[] = {
      "joins_although_held_back", edited, old_list_is_ahead, 4},
     {"new servers", "servers that have counted in no quorum hold no election back",
      "new_servers_hold_back", growing, new_servers_are_ahead, 4},
+    {"shorter list", "a voter that is held back itself does not hold the longer list back",
+     "shorter_list_holds_back", growing, leader_stops_while_growing, 8},
+    {"two quorums", "of two lists with disjoint quorums, only the longer one elects a leader",
+     "longer_list_gives_way", growing, all_restart_while_growing, 8},
     {"old epoch", "an edited list of a member that has missed an election holds none back",
      "old_epoch_holds_back", edited_five, forgotten_member_returns, 4},
     {"own history", "a removed server shows its own history, not that of a vote it has heard",
