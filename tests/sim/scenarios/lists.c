@@ -337,14 +337,33 @@ static void leader_stops_while_growing(sim_t *sim, int variant)
     finish(sim, "12345", "");
 }
 
-/* Each list has a quorum of its own, and only one of them may elect a leader. */
+/* Block or open the network between each server of SIDS and each of OTHERS. */
+static void separate(sim_t *sim, const char *sids, const char *others, bool on)
+{
+    for (; *sids != '\0'; sids++) {
+        for (const char *other = others; *other != '\0'; other++) {
+            sim_block(sim, *sids - '1', *other - '1', on);
+            sim_block(sim, *other - '1', *sids - '1', on);
+        }
+    }
+}
+
+/* Each list has a quorum of its own, and only servers 1 and 3 connect the two.  Just one quorum may elect a leader. */
 static void all_restart_while_growing(sim_t *sim, int variant)
 {
+    const char *longer = variant % 2 == 0 ? "145" : "345", *unchanged = variant % 2 == 0 ? "3" : "1";
+
     restart_one_while_growing(sim, variant);
     story_all_off(sim);
     story_hush(sim, false);
+    separate(sim, "2", longer, true);
+    separate(sim, unchanged, longer, true);
     story_all_on(sim);
-    expect_service(sim, variant % 2 == 0 ? "145" : "345");
+    story_pass(sim, 50); /* each side has agreed on a candidate, and waits for a better vote */
+    separate(sim, "1", "3", false);
+    expect_service(sim, longer);
+    separate(sim, "2", longer, false);
+    separate(sim, unchanged, "45", false);
     finish(sim, "12345", "");
 }
 
