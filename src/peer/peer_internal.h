@@ -150,8 +150,8 @@ void zk_dial_drop(zk_dial_t *dial);
 
 /* Is the certificate that the other side of STREAM has shown for a host of server SID?  In the lists,
  * that is one of its line; for a server that is in none, one of the COUNT addresses in KNOWN, which it
- * gives as its own, or that of its socket.  True if no certificate was shown: whether one has to be is
- * for the layer to decide.  NOTE says what helps. */
+ * gives as its own, or that of its socket; any host if it gives none.  True if no certificate was shown: whether one
+ * has to be is for the layer to decide.  NOTE says what helps. */
 bool zk_peer_is_server(zk_peers_t *peers, const zk_stream_t *stream, int64_t sid,
                        const zk_endpoint_t *known, int count, zk_note_t *note);
 

@@ -2,6 +2,7 @@
 
 import contextlib
 import re
+import socket
 from pathlib import Path
 from subprocess import PIPE
 from unittest.mock import Mock
@@ -123,6 +124,18 @@ def test_a_request_that_is_too_large(route):
     client.retry(client.exists, path)
     client.set(path, bytes(LIMIT // 2))
     assert client.client_id[0] == session
+
+
+def test_a_large_request_that_follows_the_connect_request_at_once(ours):
+    """Java's client sends it so with TLS. The pause makes both arrive in one read."""
+    server = Server(ours, {'jute.maxbuffer': LIMIT}).start()
+    session = Client(server).connected
+    with server.paused():
+        connection = cleanup.enter(socket.create_connection((server.host, server.port)))
+        connection.sendall(w.connect_request(session.session, session.password) +
+                           w.request(1, w.SET_DATA, w.set_data('/large', bytes(LIMIT))))
+    wait_for(lambda: 'Len error' in server.log() or 'too large' in server.log(), 'the rejection')
+    assert 'its request is too large: setData /large' in server.log()
 
 
 def test_a_child_list_that_is_too_large(route, java):

@@ -213,6 +213,24 @@ static void a_server_that_joins_is_compared_again_when_the_list_has_it(void)
     CU_ASSERT_EQUAL(count_logged("for 127.0.0.1, but server 3 is 10.0.0.3"), 1);
 }
 
+static void a_learner_is_compared_when_a_proposed_list_has_it(void)
+{
+    dialler_host = "elsewhere";
+    acceptor_host = "localhost";
+    peer_start_in(2, without_three, 0);
+    peer_start_in(3, hosts, 0);
+    zk_peers_listen(servers[2].peers);
+    zk_peers_connect(servers[3].peers, 2, false);
+    CU_ASSERT_TRUE(peer_pump_until(&servers[3].connected, 1));
+    send_info(3);
+    CU_ASSERT_TRUE(peer_pump_until(&servers[2].packets, 1));
+    zk_peers_use_servers(servers[2].peers, zk_test_servers(without_three), zk_test_servers(hosts));
+    send_info(3);
+    CU_ASSERT_TRUE(peer_pump_until(&servers[2].gone, 1));
+    CU_ASSERT_EQUAL(servers[2].packets, 1);
+    CU_ASSERT_EQUAL(count_logged("for elsewhere, but server 3 is 127.0.0.1"), 1);
+}
+
 static void the_reason_of_the_layer_is_logged_once_and_not_tried_without_pause(void)
 {
     peer_start_in(2, hosts, 0);
@@ -253,6 +271,7 @@ static void the_log_names_the_address_that_the_own_host_leads_to(void)
 }
 
 static const zk_test_t tests[] = {
+    {"a learner is compared when a proposed list has it", a_learner_is_compared_when_a_proposed_list_has_it},
     {"a wildcard line takes the certificate of the connection's address only",
      a_wildcard_line_takes_the_certificate_of_the_connections_address_only},
     {"the log names the address that the own host leads to",
