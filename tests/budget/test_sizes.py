@@ -1,9 +1,11 @@
 """Fills, shrinks, deletes and refills the tree of three members with seeded sizes from 0 bytes to 1 MB.
 
 Each member has the least memory that gives the tree its limit by default, which is less than docs/sizing.md recommends.
-No member may abort, and the tree must accept data again up to its limit. `--seeds 1..100` and `--scale 10` choose the
+One round deletes during a snapshot, and every fifth seed ends with a flood of small znodes. No member may abort, the tree
+must accept data again up to its limit, and a deletion must make room. `--seeds 1..100` and `--scale 10` choose the
 seeds and multiply the limit; `-rP` shows the peak resident memory of each run."""
 
+import contextlib
 import itertools
 import random
 import re
@@ -12,6 +14,7 @@ from pathlib import Path
 from budget import limited
 from harness import options, web, wire as w
 from harness.client import Client
+from harness.processes import spawn, wait_for_exit
 from harness.server import Server
 from harness.waiting import wait_for
 
@@ -23,6 +26,7 @@ ZNODE_BYTES = 100  # the most that a znode takes in addition to its data
 SLOT_BYTES = 24  # what a deleted znode keeps
 ROUNDS = 4
 SHORT_SEEDS = (6, 9)
+ONLY_REQUESTED_SNAPSHOTS = {'admin.rateLimiterIntervalInMS': 0, 'snapSizeLimitInKb': -1}
 
 
 def pytest_generate_tests(metafunc):
@@ -61,7 +65,7 @@ class Tree:
     """Changes the tree through one member, and remembers the size of each value."""
 
     def __init__(self, member, limit):
-        self.client, self.limit = Client(member), limit
+        self.member, self.client, self.limit = member, Client(member), limit
         self.paths = (f'/{number:x}' for number in itertools.count())
         self.sizes, self.data_bytes, self.most_znodes = {}, 0, 0
 
@@ -106,7 +110,35 @@ class Tree:
             return list(self.sizes)[:int(len(self.sizes) * share)]
         return [path for path in self.sizes if draw.random() < share]
 
-    def play_round(self, draw):
+    def flood(self):
+        """Fills the tree with empty znodes and deletes them, which leaves only their slots."""
+        before = len(self.sizes)
+        self.grow(w.CREATE, zip(self.paths, itertools.repeat(0)))
+        self.shrink(w.DELETE, [(path, 0) for path in list(self.sizes)[before:]])
+
+    def make_room(self, size):
+        """Fills the tree with values of SIZE bytes until it rejects one, and deletes every twentieth."""
+        before = len(self.sizes)
+        self.grow(w.CREATE, zip(self.paths, itertools.repeat(size)))
+        while self.write(w.CREATE, [(next(self.paths), size) for _ in range(100)]):
+            pass
+        self.shrink(w.DELETE, [(path, 0) for path in list(self.sizes)[before::20]])
+        wait_for(lambda: self.write(w.CREATE, [(next(self.paths), 0)]), 'the deletion to make room')
+
+    @contextlib.contextmanager
+    def during_snapshot(self):
+        """The member has begun a snapshot, and cannot write it meanwhile."""
+        offset = self.member.log_size()
+        self.member.disk.fail('stall', 'snapshot.')
+        backup = spawn(Path(self.member.kind).with_name('zkcli'), '-server', self.member.address, 'backup', '-o',
+                       self.member.home + '/backup')
+        wait_for(lambda: 'Snapshotting' in self.member.log_since(offset) or backup.poll() is not None, 'the snapshot')
+        assert backup.poll() is None
+        yield
+        self.member.disk.repair()
+        wait_for_exit(backup)
+
+    def play_round(self, draw, has_snapshot):
         sizes = draw_sizes(draw)
         if draw.random() < 0.3:
             self.grow(w.SET_DATA, zip(self.pick(draw), sizes))
@@ -114,7 +146,8 @@ class Tree:
         if draw.random() < 0.4:
             divisor = draw.choice((2, 10, MIB))
             self.shrink(w.SET_DATA, [(path, self.sizes[path] // divisor) for path in self.pick(draw)])
-        self.shrink(w.DELETE, [(path, 0) for path in self.pick(draw)])
+        with self.during_snapshot() if has_snapshot else contextlib.nullcontext():
+            self.shrink(w.DELETE, [(path, 0) for path in self.pick(draw)])
 
 
 def peak_resident_bytes(member):
@@ -123,19 +156,24 @@ def peak_resident_bytes(member):
 
 def test_no_sequence_of_sizes_exhausts_the_memory(ours, seed, scale):
     draw, limit = random.Random(seed), LIMIT_MIB * scale * MIB
-    ensemble = limited.three(ours, LIMIT_MIB * scale * 4 // 3 + 64, forceSync='no', maxSessionTimeout=600000).start()
+    ensemble = limited.three(ours, LIMIT_MIB * scale * 4 // 3 + 64, forceSync='no', maxSessionTimeout=600000,
+                             **ONLY_REQUESTED_SNAPSHOTS).start()
     leader, restarted = ensemble.leader(), ensemble.followers()[0]
     assert f'\npaddock_tree_memory_limit_bytes {limit}\n' in web.ask(leader, '/metrics').text
     tree, peaks = Tree(leader, limit), []
     stop_round = draw.randrange(1, ROUNDS)
     start_round = draw.randrange(stop_round, ROUNDS)
     for number in range(ROUNDS):
-        tree.play_round(random.Random(draw.random()))
+        tree.play_round(random.Random(draw.random()), has_snapshot=number == seed % ROUNDS)
         if number == stop_round:
             peaks.append(peak_resident_bytes(restarted))
             restarted.kill()
         if number == start_round:  # it replays its log, and receives what it has missed
             restarted.start()
+    if seed % 5 == 0:
+        tree.shrink(w.DELETE, [(path, 0) for path in tree.sizes])
+        tree.flood()
+        tree.make_room(draw.randint(100, 500))
     tree.grow(w.CREATE, zip(tree.paths, itertools.repeat(draw.choice((20000, 300000)))))
     limited.assert_alive(ensemble).settle().wait_for_same_zxid()
     assert len({member.mntr()['approximate_data_size'] for member in ensemble}) == 1
@@ -151,3 +189,18 @@ def test_large_values_can_use_the_gaps_between_smaller_ones(ours):
     tree.shrink(w.DELETE, [(path, 0) for number, path in enumerate(tree.sizes) if number % 4])
     tree.grow(w.CREATE, zip(tree.paths, itertools.repeat(20000)))
     server.assert_alive()
+
+
+def test_deleting_large_values_during_a_snapshot_fits_the_memory(ours):
+    server = limited.limit(Server(ours, {'forceSync': 'no', **ONLY_REQUESTED_SNAPSHOTS}), 256).start()
+    tree = Tree(server, 144 * MIB)
+    tree.grow(w.CREATE, zip(tree.paths, itertools.repeat(140000)))
+    with tree.during_snapshot():
+        assert tree.write(w.DELETE, [(path, 0) for number, path in enumerate(tree.sizes) if number % 8])
+    server.assert_alive()
+
+
+def test_a_deletion_makes_room_after_a_flood_of_small_znodes(ours):
+    tree = Tree(Server(ours, {'forceSync': 'no', 'treeMemoryLimitInMb': 16}).start(), 16 * MIB)
+    tree.flood()
+    tree.make_room(300)
