@@ -2,6 +2,7 @@
 
 import contextlib
 import os
+import re
 import socket
 import ssl
 
@@ -16,7 +17,7 @@ from harness.server import JAVA
 from harness.waiting import PATIENCE, let_pass, wait_for
 from security import quorum
 
-KEY_STORE = 'ssl.quorum.keyStore.location'
+KEY_STORE, TRUST_STORE = 'ssl.quorum.keyStore.location', 'ssl.quorum.trustStore.location'
 # From plain connections to TLS.
 PLAIN, TAKES_TLS, USES_TLS, ONLY_TLS = ({'sslQuorum': uses, 'portUnification': takes_both} for uses, takes_both in (
     ('false', 'false'), ('false', 'true'), ('true', 'true'), ('true', 'false')))
@@ -92,6 +93,34 @@ def test_new_servers_join_if_their_certificate_is_for_their_host(authority, ours
     assert stranger.assert_alive().role() is None
 
 
+def test_a_server_with_a_wildcard_line_completes_the_quorum_of_a_new_list(authority, ours):
+    ensemble = Reconfigurable([ours], cfg={**authority.settings(prefix='ssl.quorum.'), 'sslQuorum': 'true',
+                                           'standaloneEnabled': 'false'}).start()
+    new = ensemble.add(2, ours, observer=True)
+    new.members, new.host = {1, 2}, '0.0.0.0'
+    new.cfg[KEY_STORE] = authority.issue('named', '/O=Example/CN=named', 'DNS:localhost')
+    new.write_config()
+    new.host = 'localhost'
+    new.launch()
+    ensemble.settle()
+    new.observer = False
+    ensemble.change(joining=(2,))
+    quorum.write_everywhere(ensemble)
+
+
+@pytest.mark.parametrize('host', ['0.0.0.0', 'localhost'])
+def test_an_unlisted_server_gets_no_vote_under_the_id_of_a_member(secure, authority, ours, host):
+    """Its certificate is trusted, and is for the host that it announces, if it announces one."""
+    ensemble = secure([ours] * 3)
+    member, stranger = ensemble[1].launch(), ensemble[3]
+    stranger.host, stranger.cfg[KEY_STORE] = host, authority.issue('stranger', '/O=Example/CN=stranger', 'DNS:localhost')
+    stranger.quorum_port, stranger.election_port = free_port(), free_port()
+    stranger.launch()
+    member.wait_for_log('for localhost, but server 3 is 127.0.0.1')
+    let_pass(2)
+    assert (member.role(), stranger.assert_alive().role()) == (None, None)
+
+
 # ---- the port for elections
 
 
@@ -133,6 +162,19 @@ def test_a_renewal_that_cannot_work_is_not_applied(secure, authority, ours, host
     wait_for(lambda: cause in run(ours, 'health', ensemble[1].config_path, code=None).stdout, 'the cause in health')
     ensemble[3].kill()
     assert ensemble.settle().leader().sid != 3
+
+
+@pytest.mark.parametrize('trusted, usage, result', [
+    (['ca.pem'], '', 'would reject'), (['ca.pem', 'second.pem'], '', 'were read again'), (['present.crt'], '', 'were read again'),
+    (['ca.pem', 'second.pem'], 'serverAuth', 'would reject')], ids=['one CA', 'two CAs', 'pinned', 'two CAs and one usage'])
+def test_only_a_trust_store_with_one_ca_rejects_a_renewal_for_its_issuer(ours, folder, trusted, usage, result):
+    first, _, unknown = (certificates.Authority(folder, name, '/CN=' + name) for name in ('ca', 'second', 'unknown'))
+    own = first.issue('present', '/CN=present', certificates.HERE)
+    certificates.write(first.path('trusted.pem'), ''.join(certificates.read(first.path(name)) for name in trusted))
+    member = quorum.three([ours] * 3, cfg={**ONLY_TLS, KEY_STORE: own, TRUST_STORE: first.path('trusted.pem')})[1]
+    member.launch().wait_for_log('LOOKING')
+    os.replace(unknown.issue('next', '/CN=next', certificates.HERE, usage=usage), own)
+    assert wait_for(lambda: re.search('would reject|were read again', member.log()), 'the decision')[0] == result
 
 
 @pytest.mark.parametrize('changes_host', [True, False], ids=['host', 'port'])
