@@ -345,15 +345,16 @@ static int64_t need_bytes(const zk_snapshot_thread_t *thread, const zk_space_t *
     return space == &thread->spaces[0] ? job->size : 0;
 }
 
-/* Check the free space on the disk of DIR; before a warning, remove what retention no longer keeps. */
+/* Check the free space on the disk of DIR; before a warning, remove what retention no longer keeps, and then the
+ * superseded files. */
 static void look_and_warn(zk_snapshot_thread_t *thread, zk_space_t *space, const char *dir,
                           const snapshot_job_t *job)
 {
     look(space, dir);
     if (!zk_space_is_news(space, plat_monotonic_ms(), need_bytes(thread, space, job)))
         return;
-    if (job->may_purge) {
-        attempt_purge(thread, ZK_PURGE_LIGHT);
+    for (int is_thorough = 0; job->may_purge && is_thorough <= 1; is_thorough++) {
+        attempt_purge(thread, is_thorough ? ZK_PURGE_THOROUGH : ZK_PURGE_LIGHT);
         look(space, dir);
         if (zk_space_level(space, need_bytes(thread, space, job)) == ZK_SPACE_OK)
             return;

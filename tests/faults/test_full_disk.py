@@ -1,13 +1,14 @@
 """Tests servers on small file systems that are full or nearly full."""
 
 import re
+import shutil
 from pathlib import Path
 
 import pytest
 
 from archive import mounts
 from harness.client import Client
-from harness.data_files import logs, snapshots, write_until
+from harness.data_files import logs, snapshots, write_many, write_until
 from harness.ensemble import Ensemble
 from harness.server import Server
 from harness.waiting import wait_for
@@ -105,3 +106,32 @@ def test_a_small_snapshot_fits_a_small_disk(ours, split):
     server = Server(ours, {'dataDir': str(mounts.tmpfs('8m')), 'snapCount': 4}, split=split).start()
     write_until(Client(server), lambda: len(snapshots(server)) > 1 or 'too little' in server.log(), 'a snapshot')
     assert len(snapshots(server)) > 1
+
+
+def test_deleting_the_logs_frees_the_space_for_the_repair(ours):
+    disk = mounts.tmpfs('100m')
+    server = Server(ours, {'dataDir': str(disk), 'preAllocSize': 256}).start()
+    client = Client(server)
+    for number in range(8):
+        client.create(f'/n{number}', bytes(500000))
+    write_many(client, 80, '/n0', bytes(500000))
+    with server.paused():
+        (disk / 'filler').write_bytes(bytes(shutil.disk_usage(disk).free - 2000000))
+        for log in logs(server):
+            log.unlink()
+    client.create('/after')
+    server.kill()
+    assert len(Client(server.start()).children('/')) == 10
+
+
+def test_superseded_files_are_removed_instead_of_a_warning(ours):
+    disk = mounts.tmpfs('100m')
+    server = Server(ours, {'dataDir': str(disk)}).start()
+    client, superseded = Client(server), disk / 'version-2/snapshot-5.superseded'
+    for number in range(8):
+        client.create(f'/n{number}', bytes(500000))
+    with server.paused():  # the log keeps its 64 MiB, but two snapshots do not fit beside it
+        superseded.write_bytes(bytes(10 << 20))
+        (disk / 'filler').write_bytes(bytes(shutil.disk_usage(disk).free - (68 << 20)))
+    wait_for(lambda: not superseded.exists() or 'Without room for its log' in server.log(), 'the decision')
+    assert not superseded.exists()

@@ -195,9 +195,9 @@ static void a_purge_removes_superseded_files_but_no_damaged_ones(void)
     fixture_write_snapshot(fixture_store(), 8, 1, 8);
     fixture_write_snapshot(fixture_store(), 9, 1, 9);
     removed_count = 0;
-    CU_ASSERT_EQUAL(zk_store_purge(dir, dir, 3, false, removed, NULL, zk_test_pool(), &result.note), APR_SUCCESS);
+    CU_ASSERT_EQUAL(zk_store_purge_own(fixture_store(), 3, ZK_PURGE_LIGHT, removed, NULL, zk_test_pool(), &result.note),
+                    APR_SUCCESS);
     CU_ASSERT_EQUAL(removed_count, 0); /* the snapshot that replaced them is still retained */
-    fixture_write_snapshot(fixture_store(), 10, 1, 10);
     CU_ASSERT_EQUAL(
         zk_store_purge(dir, dir, 3, true, removed, NULL, zk_test_pool(), &result.note),
         APR_SUCCESS);
@@ -208,7 +208,7 @@ static void a_purge_removes_superseded_files_but_no_damaged_ones(void)
                     APR_SUCCESS);
     CU_ASSERT_EQUAL(removed_count, 10);
     CU_ASSERT_STRING_EQUAL(fixture_log_names("log-"), "log-1.damaged");
-    CU_ASSERT_STRING_EQUAL(fixture_log_names("snapshot"), "snapshot.8 snapshot.9 snapshot.a");
+    CU_ASSERT_STRING_EQUAL(fixture_log_names("snapshot"), "snapshot.7 snapshot.8 snapshot.9");
     CU_ASSERT_STRING_EQUAL(fixture_log_names("notes"), "notes.superseded");
 }
 
