@@ -420,6 +420,19 @@ static void sleep_seconds(double seconds)
     }
 }
 
+/* Wait until standard input is closed, at most SECONDS. */
+static void await_end_of_input(double seconds)
+{
+    struct pollfd input = {.fd = STDIN_FILENO, .events = POLLIN};
+    uint64_t end = now_ns() + (uint64_t)(seconds * (double)SECOND_NS);
+    char ignored[256];
+
+    for (uint64_t now = now_ns(); now < end; now = now_ns())
+        if (poll(&input, 1, (int)((end - now) * 1000 / SECOND_NS) + 1) > 0 &&
+            read(STDIN_FILENO, ignored, sizeof ignored) <= 0)
+            return;
+}
+
 static conn_t *open_connections(const options_t *options)
 {
     conn_t *conns = calloc((size_t)options->conns, sizeof *conns);
@@ -492,7 +505,10 @@ void load_run(const options_t *options, result_t *result)
         printf("measuring\n");
         fflush(stdout);
     }
-    sleep_seconds(options->seconds);
+    if (options->follows_input)
+        await_end_of_input(options->seconds);
+    else
+        sleep_seconds(options->seconds);
     usage_add_since(&result->used, &before, options);
     atomic_store_explicit(&run.phase, OVER, memory_order_release);
     result->started_ns = run.started_ns;

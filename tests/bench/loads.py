@@ -98,9 +98,10 @@ def new_server(kind, cfg=None):
     return with_factory(Measured(kind, cfg, home=home))
 
 
-def resident_kb(pid):
+def resident_kb(pid, field="VmRSS"):
+    """The resident memory of a process; with the FIELD VmHWM, its peak."""
     for line in Path("/proc/%d/status" % pid).read_text().splitlines():
-        if line.startswith("VmRSS:"):
+        if line.startswith(field + ":"):
             return int(line.split()[1])
     return 0
 

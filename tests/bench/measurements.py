@@ -7,12 +7,13 @@ unless a name says otherwise.
 One that has `start` is taken in turns: all of its systems are started once, and `measure` loads one of them for a turn.
 That spares a start and a warm-up in each round, and figures that are compared are seconds apart.
 """
+import functools
 import os
 import time
 from dataclasses import dataclass
 from typing import Callable
 
-from bench import capacity, ensemble, fairness, loads, pauses, scale, shapes, snapshot_times, systems, testbed, threads, turns
+from bench import capacity, ensemble, fairness, loads, pauses, recovery, scale, shapes, snapshot_times, systems, testbed, threads, turns
 from harness import wire
 from harness.client import Client
 from harness.disruptions import DISRUPTIONS
@@ -26,6 +27,7 @@ ONE_BY_ONE = ["--conns", "1", "--window", "1"]
 FIXED_RATE = 3000
 TURNS_MIN = 5
 COMPACTED_SIZES = (400, 2000, 100000)
+RECOVERIES = ("recovery: first size", "recovery: second size")
 
 
 @dataclass
@@ -40,6 +42,7 @@ class Measurement:
     curve: str = ""
     x: float = 0
     needs_rest: bool = True  # before it begins, if it is long
+    takes_rounds: bool = False  # although it is long, if --rounds is given
     start: Callable = None  # for turns: (place, system) -> a context with its server
     is_asked_for: bool = False  # only with --only
     workload: list = None  # options of zkload; those that have one and the same `start` share their servers and one warm-up
@@ -465,6 +468,8 @@ MEASUREMENTS = [
     Measurement("around a leader kill", ZOOKEEPERS, around_kill),
     *map(disrupted, DISRUPTIONS),
     *(disrupted(way, 1000000) for way in ("killed", "handed over")),
+    *(Measurement(name, ("paddock", "java"), functools.partial(recovery.measure, number), () if number else ("paddock",),
+                  is_long=True, needs_rest=False, takes_rounds=True) for number, name in enumerate(RECOVERIES)),
     Measurement("servers for tests", ("paddock",), testbed.measure),
     *costs(),
 ]

@@ -23,6 +23,8 @@ typedef struct options {
     int slot_ms;    /* length of one slot of the timeline; 0: none */
     bool reconnect; /* replace lost connections, at the next server */
     bool announces; /* print a line when the measured time begins */
+    bool follows_input; /* the measured time ends early when standard input is closed */
+    bool updates;       /* --fill sets the data of existing znodes */
     int watched[SERVERS_MAX]; /* processes whose threads are measured */
     int watched_count;
     uint64_t seed;

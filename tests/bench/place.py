@@ -10,13 +10,23 @@ from bench import loads, systems, tls, warmup
 
 
 class Place:
-    """KINDS is {"paddock": path of the server, "java": "java"}; FOLDER is for programs, not for data."""
+    """KINDS is {"paddock": path of the server, "java": "java"}; FOLDER is for programs, not for data.
 
-    def __init__(self, folder, kinds, seconds, is_quick):
+    ZNODES and JAVA_ZNODES replace the sizes of recovery.py."""
+
+    def __init__(self, folder, kinds, seconds, is_quick, znodes=None, java_znodes=None):
+        self.znodes, self.java_znodes = znodes, java_znodes
         self.kinds, self.seconds, self.is_quick = kinds, seconds, is_quick
         self.folder = folder
         self.zkload = loads.build_zkload(folder)
         self.data = os.environ.get("ZK_BENCH_DIR")
+
+    def command(self, name):
+        """The path of zkcli or zktool, which is beside the server."""
+        path = os.path.join(os.path.dirname(self.kinds["paddock"]), name)
+        if not os.path.exists(path):
+            raise RuntimeError("there is no %s beside the server" % name)
+        return path
 
     def warm_up(self, system, hosts, workloads, servers=1):
         """Warms up the SERVERS at HOSTS with WORKLOADS, each a list of options, and returns the seconds that it took."""
@@ -48,7 +58,8 @@ class Place:
         hosts = loads.hosts_of(port)
         seconds = seconds or self.seconds
         process = subprocess.Popen([*prefix, self.zkload, "--servers", hosts, "--seconds", str(seconds), "--warmup",
-                                    str(lead_in), "--json", "--announce", *options], stdout=subprocess.PIPE, text=True)
+                                    str(lead_in), "--json", "--announce", *options],
+                                   stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
         load = Beside()
         try:
             if not process.stdout.readline():
@@ -58,6 +69,10 @@ class Place:
         finally:
             process.kill()
             process.wait()
+
+    def during(self, port, options, seconds):
+        """The same, but the load ends with the context, or after SECONDS."""
+        return self.beside(port, [*options, "--until-eof"], seconds, 0.1)
 
     def disk(self):
         """Appends of 2 MiB to a file, each synced."""

@@ -4,8 +4,8 @@ import re
 import statistics
 from dataclasses import dataclass
 
-from bench import capacity, loads, scale, shapes, threads
-from bench.measurements import COMPACTED_SIZES, FLOODS, MEASUREMENTS, threads_name
+from bench import capacity, loads, recovery, scale, shapes, threads
+from bench.measurements import COMPACTED_SIZES, FLOODS, MEASUREMENTS, RECOVERIES, count_name, threads_name
 from bench.systems import NAMES
 from bench.warmup import compiler_percent
 from harness.disruptions import DISRUPTIONS
@@ -166,6 +166,11 @@ def value(results, name, system, part, figure="rate"):
     return statistics.median(found) if found else None
 
 
+def has_failed(sample):
+    """True if an operation of the round SAMPLE has failed."""
+    return any("failed" in part for part in sample.values())
+
+
 def best_values(results, row, system):
     """The figure of ROW in each round. For ZooKeeper, these are the rounds of the connection factory with the better median."""
     found = [values(results, row.name, one, row.part, row.figure) for one in variants(row.name, system)]
@@ -267,6 +272,80 @@ def pauses(results, columns=COLUMNS):
     used = [system for system in columns if any(cell(name, system) != "–" for name in names)]
     return markdown(["median outage (worst), clients disconnected", *(NAMES[system] for system in used)],
                     [[name[len(PAUSE):], *(cell(name, system) for system in used)] for name in names])
+
+
+def recovery_rows(results, name, system):
+    """{operation: {result: its median}} of an ensemble. Counts of what must not happen are added up instead."""
+    found = {}
+    for sample in results["samples"].get(name, {}).get(system, []):
+        for operation, part in sample.items():
+            for figure, one in part.items():
+                found.setdefault(operation, {}).setdefault(figure, []).append(one)
+    return {operation: {figure: (sum if figure in ("elections", "failed_writes") else statistics.median)(rounds)
+                        for figure, rounds in part.items()} for operation, part in found.items()}
+
+
+def recovery_ensembles(results):
+    """{(measurement, system): its recovery_rows()} of the ensembles that were measured."""
+    return {(name, system): rows for name in RECOVERIES for system in BOTH if (rows := recovery_rows(results, name, system))}
+
+
+def size_of(rows):
+    return count_name(int(next(iter(rows.values()))["znodes"]))
+
+
+def recovery_times(results):
+    """A column for each ensemble. An operation with both products is in the column of the leader's product."""
+    ensembles = recovery_ensembles(results)
+
+    def head(name, system):
+        size = size_of(ensembles[name, system])
+        is_smaller = (name, "paddock") in ensembles and size != size_of(ensembles[name, "paddock"])
+        return "%s, %s%s znodes" % (NAMES[system], "only " * is_smaller, size)
+
+    def count(operation, figure):
+        counts = sorted({int(rows[operation][figure]) for rows in ensembles.values() if figure in rows.get(operation, {})})
+        return " or ".join(map("{:,}".format, counts)) or "many"
+
+    def cell(part):
+        if part is None or "failed" in part:
+            return "failed" if part else "–"
+        notes = ["p99 " + time_us(part["p99_us"])] if "p99_us" in part else []
+        notes += ["%s: %d" % (figure.replace("_", " "), part[figure]) for figure in ("elections", "failed_writes") if part.get(figure)]
+        return time_ms(part["took_ms"]) + (" (%s)" % ", ".join(notes) if notes else "")
+
+    def row(label, operation, systems=BOTH):
+        return [label, *(cell(rows.get(operation) if system in systems else None) for (_, system), rows in ensembles.items())]
+
+    def peak(rows):
+        peaks = [rows[how.name]["peak_mb"] for how in recovery.JOINS if "peak_mb" in rows.get(how.name, {})]
+        return megabytes(max(peaks)) if peaks else "–"
+
+    return markdown(["time", *(head(*key) for key in ensembles)], ensembles and [
+        row("a follower restarts", recovery.RESTART),
+        row("a follower restarts, and replays %s writes" % count(recovery.LONG_LOG, "writes"), recovery.LONG_LOG),
+        row("a follower returns after %s missed writes" % count(recovery.RETURN, "writes"), recovery.RETURN),
+        *(row("an " + how.name.replace(",", " joins:", 1), how.name) for how in recovery.JOINS),
+        row("an empty Paddock follower joins a ZooKeeper leader, under load", recovery.OTHER_PRODUCT, ("java",)),
+        row("an empty ZooKeeper follower joins a Paddock leader, under load", recovery.OTHER_PRODUCT, OURS),
+        row("backup", recovery.BACKUP),
+        row("restore, until a server serves", recovery.RESTORE),
+        row("`deleteall` of %s znodes" % count(recovery.DELETEALL, "deleted"), recovery.DELETEALL),
+        ["elections during all operations", *("%d" % sum(part.get("elections", 0) for part in rows.values()) for rows in ensembles.values())],
+        ["peak memory of an empty member that joins", *map(peak, ensembles.values())]])
+
+
+def recovery_activity(results):
+    """What the machine did during each operation. Idle processors beside an idle disk show work that waits for a timer."""
+    percent, cores = "{:.0f} %".format, "{:.2f}".format
+    columns = {"time": ("took_ms", time_ms), "CPUs idle": ("idle_percent", percent), "I/O wait": ("iowait_percent", percent),
+               "disk busy": ("disk_percent", percent), "cores used": ("cores", cores), "by warm JVMs' compilers": ("compiler_cores", cores),
+               "snapshot sent": ("snapshot_sent", lambda sent: "yes" if sent else "no"), "peak memory": ("peak_mb", megabytes),
+               "p99 latency": ("p99_us", time_us), "slowest write": ("max_us", time_us), "elections": ("elections", str)}
+    return markdown(["ensemble", "operation", *columns], [
+        ["%s, %s" % (NAMES[system], size_of(rows)), operation,
+         *(text(part[figure]) if figure in part else "–" for figure, text in columns.values())]
+        for (_, system), rows in recovery_ensembles(results).items() for operation, part in rows.items()])
 
 
 def processor(results):
@@ -450,6 +529,7 @@ SECTIONS = {
     "ensembles": [table(ENSEMBLES)],
     "reconnections": [table(STORMS, ratio=False)],
     "loss of the leader": [pauses, plot("leader-kill", "Writes per second before and after a leader is killed")],
+    "recovery": [recovery_times, recovery_activity],
     "TLS": [table(TLS)],
     "threads": [socket_threads],
     "servers for tests": [table(FOR_TESTS)],
@@ -484,7 +564,8 @@ class Published:
         return {(name, one) for name in self.names for system in self.systems for one in variants(name, system)}
 
     def is_measured(self, results):
-        return all(results["samples"].get(name, {}).get(system) for name, system in self.needs())
+        found = [results["samples"].get(name, {}).get(system) for name, system in self.needs()]
+        return all(samples and not any(map(has_failed, samples)) for samples in found)
 
     def text(self, results):
         return "\n\n".join([*(make(results) for make in self.makers), where(results, self.systems)])
@@ -503,6 +584,7 @@ PUBLISHED = {
     "loss of the leader": Published(PERFORMANCE, (lambda results: pauses(results, OURS),),
                                     [PAUSE + way for way in (*DISRUPTIONS, "killed, 1 million znodes",
                                                              "handed over, 1 million znodes")]),
+    "recovery": Published(PERFORMANCE, (recovery_times,), RECOVERIES, BOTH),
     "servers for tests": published_rows(DETAILS, FOR_TESTS, OURS),
     "capacity": Published(("docs/sizing.md",), SECTIONS["capacity"], ["capacity"]),
     "capacity model": Published(("docs/developing/benchmarks.md",), SECTIONS["capacity model"], ["capacity"]),

@@ -6,6 +6,7 @@ results.json is written after each measurement, so that a run can be cut and res
 import argparse
 import contextlib
 import copy
+import itertools
 import json
 import os
 import platform
@@ -19,7 +20,7 @@ from unittest import SkipTest
 
 from bench import builds, report, systems, turns
 from bench.loads import HERE, NETTY
-from bench.measurements import MEASUREMENTS, TURNS_MIN
+from bench.measurements import MEASUREMENTS, RECOVERIES, TURNS_MIN
 from bench.place import Place
 from harness.releases import use_reference
 from harness.server import need_java
@@ -29,8 +30,22 @@ SELECTABLE = [name for name in (*systems.NAMES, "machine") if name != NETTY]  # 
 EVERY = ",".join(SELECTABLE)
 SETTLE_SECONDS = 10
 SECONDS = 3
+ZNODES_MIN = 1000
 # With five turns, the median of a second run is outside the range of the first once in six; with nine, once in 34.
 PUBLISHED_TURNS, PUBLISHED_SECONDS = 9, 1
+
+
+def positive(text):
+    if int(text) <= 0:
+        raise ValueError(text)
+    return int(text)
+
+
+def sizes(text):
+    counts = list(map(positive, text.split(",")))
+    if len(counts) > len(RECOVERIES) or min(counts) < ZNODES_MIN:
+        raise argparse.ArgumentTypeError("expected one or two numbers of at least %d" % ZNODES_MIN)
+    return counts
 
 
 def parse():
@@ -42,9 +57,12 @@ def parse():
     parser.add_argument("--systems", default=EVERY)
     parser.add_argument("--seconds", type=float)
     parser.add_argument("--rounds", type=int)
+    parser.add_argument("--znodes", type=sizes)
+    parser.add_argument("--java-znodes", type=positive)
     for flag in ("quick", "headline", "published", "resume", "repeat", "docs", "list"):
         parser.add_argument("--" + flag, action="store_true")
     options = parser.parse_args()
+    options.long_rounds = options.rounds or 1
     for name in options.systems.split(","):
         if name not in SELECTABLE:
             parser.error("no system %s; there are %s" % (name, ", ".join(SELECTABLE)))
@@ -90,11 +108,12 @@ def describe(place, options):
             "versions": systems.versions(place, options.systems.split(",")), "date": time.strftime("%Y-%m-%d"),
             "settings": {"quick": options.quick, "seconds": options.seconds, "rounds": options.rounds,
                          "only": options.only, "systems": options.systems, "headline": options.headline,
-                         "published": options.published, "server_bytes": os.path.getsize(options.server)}}
+                         "published": options.published, "znodes": options.znodes, "java_znodes": options.java_znodes,
+                         "long_rounds": options.long_rounds, "server_bytes": os.path.getsize(options.server)}}
 
 
 def load_results(options):
-    """The results of the run to resume, whose settings then count; None for a new run."""
+    """The results of the run to resume, whose settings then count; None for a new run. --only selects other measurements."""
     path = options.out / "results.json"
     if not options.resume and not options.repeat:
         return None
@@ -104,7 +123,10 @@ def load_results(options):
     settings = results["settings"]
     if settings["server_bytes"] != os.path.getsize(options.server):
         sys.exit("run.sh: %s is of another build of the server; start a new run" % path)
-    for name in ("quick", "seconds", "rounds", "only", "systems", "headline", "published"):
+    if options.only:
+        settings.update(only=options.only, systems=options.systems, headline=False, published=False)
+    settings["java_znodes"] = options.java_znodes or settings.get("java_znodes")
+    for name in settings.keys() - {"server_bytes"}:
         setattr(options, name, settings[name])
     return results
 
@@ -142,7 +164,7 @@ class Run:
 
     def rounds_of(self, one):
         if one.is_long:
-            return 1
+            return self.options.long_rounds if one.takes_rounds else 1
         if one.start is None or self.options.quick:
             return self.options.rounds
         return max(self.options.rounds, PUBLISHED_TURNS if parts_of(self.options) else TURNS_MIN)
@@ -175,6 +197,7 @@ class Run:
         with self.attempt(one, system):
             sample = one.measure(self.place, system)
             self.samples(one, system).append(sample)
+            self.failed += report.has_failed(sample)
             save(self.options, self.results)
             show(one.name, system, sample)
 
@@ -208,6 +231,9 @@ class Run:
         wanted = list(published(parts) if parts else chosen(self.options.only, self.options.quick))
         if not wanted:
             sys.exit("run.sh: no measurement is called %s; --list names all" % " or ".join(self.options.only))
+        for one, names in wanted:
+            for system in filter(self.is_present, names):
+                self.samples(one, system)[:] = itertools.filterfalse(report.has_failed, self.samples(one, system))
         for number in range(max(self.rounds_of(one) for one, _ in wanted)):
             for one, names in wanted:
                 names = list(filter(self.is_present, names))
@@ -243,6 +269,8 @@ def find_servers(options, folder):
         if path:
             os.mkdir(os.path.join(folder, system))
             kinds[system] = shutil.copy(path, os.path.join(folder, system, "zkserver"))
+            for command in filter(Path.exists, (Path(path).with_name(name) for name in ("zkcli", "zktool"))):
+                shutil.copy(command, os.path.join(folder, system))
     try:
         need_java()
         use_reference()
@@ -269,9 +297,11 @@ def main():
     options.rounds = options.rounds or (1 if options.quick else 3)
     with tempfile.TemporaryDirectory(prefix="zkbench-") as folder:
         tempfile.tempdir = os.environ.get("ZK_BENCH_DIR")  # where the harness creates the directories of ensembles
-        place = Place(folder, find_servers(options, folder), options.seconds, options.quick)
+        place = Place(folder, find_servers(options, folder), options.seconds, options.quick, options.znodes, options.java_znodes)
         if results is None:
             results = {**describe(place, options), "samples": {}}
+        else:
+            results["versions"].update(systems.versions(place, set(options.systems.split(",")) - set(results["versions"])))
         earlier = copy.deepcopy(results)
         try:
             failed = Run(place, options, results).take_all()

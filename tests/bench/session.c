@@ -221,6 +221,7 @@ long session_create_all(int fd, const options_t *options, long count, int window
     size_t request_bytes = REQUEST_BYTES_MAX + (size_t)options->size, in_size = 0, taken;
     uint8_t *out = malloc(request_bytes * (size_t)window), *in = malloc(IN_BYTES);
     long sent = 0, answered = 0, refused = 0;
+    int op = options->updates ? OP_SET : OP_CREATE;
     char path[PATH_BYTES_MAX];
 
     if (out == NULL || in == NULL)
@@ -230,7 +231,7 @@ long session_create_all(int fd, const options_t *options, long count, int window
         for (; sent < count && sent - answered < window; sent++) {
             size_t size = path_of(path, options, sent) ? (size_t)options->size : 0;
             out_size +=
-                session_put_request(out + out_size, 1, OP_CREATE, path, options->data, size, 0);
+                session_put_request(out + out_size, 1, op, path, options->data, size, 0);
         }
         session_write(fd, out, out_size);
         in_size += read_some(fd, in + in_size, IN_BYTES - in_size);

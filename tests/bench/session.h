@@ -39,7 +39,8 @@ size_t session_put_request(uint8_t *to, uint32_t xid, int op, const char *path, 
 uint8_t *session_put_body(uint8_t *to, int op, const char *path, const uint8_t *data, size_t size, uint32_t flags);
 
 /* Create znodes 0 to COUNT - 1 through the socket FD, WINDOW requests at a time.  PATH_OF writes the path of one and
- * returns whether it has data.  Returns how many were refused, without those that existed. */
+ * returns whether it has data.  Returns how many were refused, without those that existed.  With --update it sets
+ * their data instead. */
 typedef bool path_of_t(char *path, const options_t *options, long number);
 long session_create_all(int fd, const options_t *options, long count, int window,
                         path_of_t *path_of);

@@ -36,6 +36,7 @@ static const char *const usage_text =
     "  --filled N             use the znodes of an earlier --fill N instead\n"
     "  --root /zkload         parent of all znodes\n"
     "  --seconds 10           measured time, after --warmup 2\n"
+    "  --until-eof            end the measured time early when standard input is closed\n"
     "  --reconnect            replace lost connections\n"
     "  --announce             print \"measuring\" when the measured time begins\n"
     "  --timeline MS          answers and longest latency for each MS milliseconds; with --json\n"
@@ -48,6 +49,7 @@ static const char *const usage_text =
     "other modes:\n"
     "  --fill N               create N znodes, 1000 to a parent, and end\n"
     "  --fill N --flat        create N znodes below --root, and end\n"
+    "  --fill N --update      set the data of each znode of an earlier --fill N, and end\n"
     "  --idle N               open N sessions, and keep them for --seconds\n"
     "  --limit PORT           serve PORT without a tree and a log: values of --size, lists of --keys\n"
     "  --fsync FOLDER         measure appends with fdatasync, --seconds for each size\n";
@@ -139,6 +141,10 @@ static bool parse_flag(options_t *options, modes_t *modes, const char *name)
         modes->is_flat = true;
     else if (strcmp(name, "--announce") == 0)
         options->announces = true;
+    else if (strcmp(name, "--until-eof") == 0)
+        options->follows_input = true;
+    else if (strcmp(name, "--update") == 0)
+        options->updates = true;
     else if (strcmp(name, "--reconnect") == 0)
         options->reconnect = true;
     else
@@ -215,6 +221,10 @@ static void parse(options_t *options, modes_t *modes, int argc, char **argv)
     }
     if (options->servers_count == 0 && modes->limit == 0 && modes->fsync_folder == NULL)
         refuse("missing", "--servers");
+    if (options->updates && modes->fill == 0)
+        refuse("needs --fill:", "--update");
+    if (options->follows_input && modes->shape != NULL)
+        refuse("cannot be used with --shape:", "--until-eof");
     if (strlen(options->root) > ROOT_BYTES_MAX)
         refuse("more than 120 bytes in", "--root");
     if (options->credential != NULL && strlen(options->credential) > CREDENTIAL_BYTES_MAX)
