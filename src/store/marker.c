@@ -18,6 +18,7 @@ enum { TEXT_BYTES_MAX = 16384 /* two paths and a number */ };
 typedef struct marker_row {
     const char *name;
     enum { IN_SNAPSHOTS, IN_LOGS, IN_BOTH } directory;
+    bool is_synced;
     const char *format;
     enum { POLICY_FAIL, POLICY_NEEDS_READ, POLICY_TOLERATE } policy;
     const char *effect;
@@ -25,7 +26,7 @@ typedef struct marker_row {
 
 static const marker_row_t rows[] = {
 #define ZK_MARKER(name, directory, is_synced, format, policy, effect)                                                  \
-    {name, IN_##directory, format, POLICY_##policy, effect},
+    {name, IN_##directory, is_synced, format, POLICY_##policy, effect},
 #include "store/markers.def"
 #undef ZK_MARKER
     {.name = NULL}};
@@ -110,6 +111,16 @@ apr_status_t zk_marker_read(zk_marker_t *marker, const char *dir, const char *na
     return row->policy == POLICY_FAIL || (row->policy == POLICY_NEEDS_READ && rv != ZK_E_CORRUPT) ? rv : APR_SUCCESS;
 }
 
+/* Is the file at PATH empty or zeroed, as a power failure leaves an unsynced write? */
+static bool is_blank(const char *path, apr_pool_t *scratch)
+{
+    char *text;
+    size_t size;
+
+    return zk_file_read(&text, &size, path, TEXT_BYTES_MAX, scratch, NULL) == APR_SUCCESS &&
+           (size == 0 || text[0] == '\0');
+}
+
 void zk_markers_warn_of_damage(const zk_store_t *store, apr_pool_t *scratch)
 {
     zk_patience_t patience = zk_file_set_patience(ZK_PATIENCE_NONE);
@@ -122,7 +133,8 @@ void zk_markers_warn_of_damage(const zk_store_t *store, apr_pool_t *scratch)
         if (row->policy == POLICY_FAIL)
             continue;
         (void)zk_marker_read(&marker, dir, row->name, scratch, &note);
-        if (marker.state == ZK_MARKER_DAMAGED)
+        if (marker.state == ZK_MARKER_DAMAGED &&
+            (row->is_synced || !is_blank(apr_pstrcat(scratch, dir, "/", row->name, NULL), scratch)))
             zk_warn("A marker file is unusable: %s", note.text);
     }
     zk_file_set_patience(patience);

@@ -4,6 +4,7 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "lib/texts.h"
 #include "lib/zk_test.h"
 
@@ -71,8 +72,30 @@ static void released_formats_are_read(void)
     CU_ASSERT_EQUAL(parse(ZK_STORE_REFUSED, "9").numbers[0], 9);
 }
 
+static const char *warnings_about(const char *name, const char *bytes, size_t size)
+{
+    const zk_store_t store = {.snapshot_dir = zk_test_dir(), .log_dir = zk_test_dir()};
+
+    CU_ASSERT_EQUAL(zk_file_write(zk_test_path(name), zk_str_n(bytes, size), ZK_FILE_UNSYNCED, zk_test_pool(), NULL),
+                    APR_SUCCESS);
+    zk_test_begin_log(ZK_LOG_WARN);
+    zk_markers_warn_of_damage(&store, zk_test_pool());
+    CU_ASSERT_EQUAL(apr_file_remove(zk_test_path(name), zk_test_pool()), APR_SUCCESS);
+    return zk_test_end_log();
+}
+
+static void a_power_failure_causes_no_warning(void)
+{
+    CU_ASSERT_STRING_EQUAL(warnings_about(ZK_STORE_LOGGED, "", 0), "");
+    CU_ASSERT_STRING_EQUAL(warnings_about(ZK_STORE_LOGGED, "\0\0\0", 3), "");
+    CU_ASSERT_STRING_EQUAL(warnings_about(ZK_STORE_OWNER_NAME, "", 0), "");
+    CU_ASSERT_PTR_NOT_NULL(strstr(warnings_about(ZK_STORE_LOGGED, "x", 1), "A marker file is unusable"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(warnings_about(ZK_STORE_STANDALONE, "", 0), "A marker file is unusable"));
+}
+
 static const zk_test_t tests[] = {{"each marker follows its policy", each_marker_follows_its_policy},
                                   {"released formats are read", released_formats_are_read},
+                                  {"a power failure causes no warning", a_power_failure_causes_no_warning},
                                   {NULL, NULL}};
 
 ZK_TEST_SUITE(suite_marker, "store/marker", tests, NULL, NULL);
