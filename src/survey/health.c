@@ -43,6 +43,7 @@ void zk_health_read_srvr(zk_health_member_t *member, const char *text, apr_pool_
 
     member->mode = zk_ask_line(text, "Mode: ", pool);
     member->refusal = zk_ask_line(text, ZK_HEALTH_REFUSAL_KEY, pool);
+    member->obstacle = zk_ask_line(text, ZK_HEALTH_NO_LEADER_KEY, pool);
     member->is_down = member->mode == NULL;
     member->is_running = member->mode != NULL || strstr(text, "not currently serving requests") != NULL;
     if (member->is_down) {

@@ -27,6 +27,7 @@ typedef struct zk_health_member {
     const char *servers;              /* its own server list; NULL: unknown */
     const char *mode;                 /* as in `srvr`; NULL: it is down, or its state is unknown */
     const char *refusal;              /* why it refuses its leader; NULL: it does not */
+    const char *obstacle;             /* why it has no leader, followed by advice; NULL: it gives no reason */
     bool is_running;                  /* it has responded, with or without a mode */
     bool accepts_probes;              /* its release is known to support them */
     /* Without a mode. */

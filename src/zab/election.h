@@ -148,6 +148,9 @@ void zk_election_exclude(zk_election_t *election, int64_t sid, int64_t until_ms)
 /* This server serves in EPOCH: include that in its answers to servers that are LOOKING. */
 void zk_election_synced(zk_election_t *election, int64_t epoch);
 
+/* While LOOKING: see zk_zab_explain. */
+void zk_election_explain(const zk_election_t *election, int64_t mono_ms, zk_buffer_t *out);
+
 int64_t zk_election_took_ms(const zk_election_t *election);
 
 /* Voters whose vote is known in this election, this server's own included. */

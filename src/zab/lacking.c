@@ -74,8 +74,8 @@ static void describe(lacking_text_t *text, int64_t sid, const zk_lacking_t *lack
         add(text, "is damaged (it held transactions up to 0x%" PRIx64 ")", (uint64_t)lacking->held_zxid);
 }
 
-void zk_lacking_log(const zk_voters_t *voters, const bool *heard, const zk_lacking_t *lacking,
-                    int64_t peer_epoch, int64_t zxid)
+bool zk_lacking_explain(const zk_voters_t *voters, const bool *heard, const zk_lacking_t *lacking, int64_t peer_epoch,
+                        int64_t zxid, zk_buffer_t *out)
 {
     lacking_text_t why = {"", 0}, away = {"", 0}, ahead = {"", 0};
     int32_t i;
@@ -88,20 +88,29 @@ void zk_lacking_log(const zk_voters_t *voters, const bool *heard, const zk_lacki
         else if (!lacking[i].is_set && !heard[i])
             add(&away, "%s%" PRId64, away.used > 0 ? ", " : "", voters->sids[i]);
     }
-    if (why.used == 0)
-        return;
-    if (away.used > 0)
-        zk_warn(
-            "No leader can be elected: %s.  Start the members that are away (%s): what was written "
-            "last may be on their disks.  A member whose disk is lost for good is started with an "
-            "empty data directory",
-            why.bytes, away.bytes);
+    if (why.used > 0 && away.used > 0)
+        zk_buffer_printf(out, "%s. Start the members that are away (%s): what was written last may be on their disks. "
+                         "A member whose disk is lost for good is started with an empty data directory",
+                         why.bytes, away.bytes);
     else if (ahead.used > 0)
-        zk_error(
-            "No leader can be elected: %s.  The best data of the other members ends at 0x%" PRIx64
-            ".  If a volume is missing, mount it and restart that member.  Otherwise stop all members, and run "
+        zk_buffer_printf(
+            out, "%s. The best data of the other members ends at 0x%" PRIx64 ". If a volume is missing, or a mount "
+            "hides later logs, correct the mount and restart that member. Otherwise stop all members, and run "
             "'zktool recover' with the data directories of all of them, because one may "
-            "have the records that another has lost (see \"Restore after lost disks\" in the manual).  Only to give up "
+            "have the records that another has lost (see \"Restore after lost disks\" in the manual). Only to give up "
             "the later writes, empty version-2 of server %s (in dataDir and dataLogDir) and start it again",
             why.bytes, (uint64_t)zxid, ahead.bytes);
+    return away.used == 0;
+}
+
+void zk_lacking_log(const zk_voters_t *voters, const bool *heard, const zk_lacking_t *lacking,
+                    int64_t peer_epoch, int64_t zxid)
+{
+    zk_buffer_t text = ZK_BUFFER_INIT;
+    bool are_all_present = zk_lacking_explain(voters, heard, lacking, peer_epoch, zxid, &text);
+
+    if (zk_buffer_size(&text) > 0)
+        zk_log(are_all_present ? ZK_LOG_ERROR : ZK_LOG_WARN, "No leader can be elected: %.*s",
+               (int)zk_buffer_size(&text), (const char *)zk_buffer_bytes(&text));
+    zk_buffer_free(&text);
 }

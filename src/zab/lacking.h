@@ -7,6 +7,7 @@
 #ifndef ZK_ZAB_LACKING_H
 #define ZK_ZAB_LACKING_H
 
+#include "base/buffer.h"
 #include "membership/voters.h"
 
 /* The last zxid that the files of a voter without a state prove it held, if that is unknown. */
@@ -26,8 +27,12 @@ bool zk_lacking_is_covered(const zk_lacking_t *lacking, int64_t peer_epoch, int6
 bool zk_lacking_complete(const zk_voters_t *voters, const bool *agrees, const zk_lacking_t *lacking,
                          int64_t peer_epoch, int64_t zxid);
 
-/* Log which voters have no vote and why no leader is elected, and what an operator can do.  ZXID is
- * the end of the best history so far, HEARD the voters that sent a vote. */
+/* If voters without a state prevent an election, append which ones, and what an operator can do.  ZXID is the end of
+ * the best history so far, HEARD the voters that sent a vote.  Returns whether all voters take part. */
+bool zk_lacking_explain(const zk_voters_t *voters, const bool *heard, const zk_lacking_t *lacking, int64_t peer_epoch,
+                        int64_t zxid, zk_buffer_t *out);
+
+/* Log the same. */
 void zk_lacking_log(const zk_voters_t *voters, const bool *heard, const zk_lacking_t *lacking,
                     int64_t peer_epoch, int64_t zxid);
 

@@ -646,6 +646,9 @@ void zk_leader_tick(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     }
     if (reason != NULL) {
         zk_warn("Shutdown called. %s", reason);
+        zab->was_not_followed = zab->phase == ZK_ZAB_SYNCHRONIZATION && !zk_disk_watch_ends_lead(zab);
+        if (zab->was_not_followed)
+            zk_warn("This server " ZK_NOT_FOLLOWED);
         zab->withdraws = zab->is_serving && !is_followed(zab) && zab->voters.next == NULL &&
                          !zab->options.has_oracle && !ZK_MUTATION(deserted_leader_applies_proposals);
         zk_machine_leave(zab, outputs);

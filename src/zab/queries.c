@@ -99,6 +99,16 @@ int32_t zk_zab_heard(const zk_zab_t *zab)
     return zab->election == NULL ? 0 : zk_election_heard(zab->election);
 }
 
+void zk_zab_explain(const zk_zab_t *zab, zk_buffer_t *out)
+{
+    const size_t before = zk_buffer_size(out);
+
+    if (zab->election != NULL && zab->state == ZK_SERVER_LOOKING)
+        zk_election_explain(zab->election, zab->now_ms, out);
+    if (zab->was_not_followed && zk_buffer_size(out) == before)
+        zk_buffer_printf(out, "this server " ZK_NOT_FOLLOWED);
+}
+
 const char *zk_zab_check(const zk_zab_t *zab, char *text, size_t size)
 {
     const char *fault = zk_zab_history_check(&zab->history, text, size);

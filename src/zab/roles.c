@@ -33,6 +33,7 @@ void zk_machine_serve(zk_zab_t *zab, int64_t epoch, zk_zab_outputs_t *outputs)
     zab->is_serving = zab->has_served = true;
     zk_standing_note_commit(zab, zk_zab_last_delivered(zab));
     zab->refusal[0] = '\0';
+    zab->was_not_followed = false;
     zk_disk_watch_begin(zab);
     if (zab->election != NULL)
         zk_election_synced(zab->election, epoch);

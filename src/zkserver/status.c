@@ -264,10 +264,14 @@ static const char *mode_line(char *reply, const zk_instance_t *instance, zk_note
 
     if (line == NULL) {
         const char *refusal = strstr(reply, ZK_HEALTH_REFUSAL_KEY);
+        const char *reason = strstr(reply, ZK_HEALTH_NO_LEADER_KEY);
 
+        reason = reason != NULL ? reason + strlen(ZK_HEALTH_NO_LEADER_KEY) : NULL;
         reply[strcspn(reply, "\r\n")] = '\0';
         if (refusal != NULL)
             explain_refusal(refusal + strlen(ZK_HEALTH_REFUSAL_KEY), note);
+        else if (reason != NULL)
+            zk_note(note, APR_SUCCESS, "not serving yet: no quorum: %.*s", (int)strcspn(reason, "\r\n"), reason);
         else if (strstr(reply, "not currently serving requests") != NULL)
             zk_note(note, APR_SUCCESS, "%s",
                     instance->survey.config->leader_serves

@@ -1,0 +1,45 @@
+/* no_leader.c -- adds to the response to `srvr` why a member has no leader.
+ *
+ * A member that only waits for votes adds nothing, so its response is that of ZooKeeper.  Anyone may send `srvr`, so
+ * the reasons contain no paths or addresses. */
+#include "admin/no_leader.h"
+
+#include "wire/health.h"
+#include "zab/refusal.h"
+
+void zk_no_leader_print(const zk_admin_facts_t *facts, zk_buffer_t *out)
+{
+    const zk_zab_t *zab = zk_replica_zab(facts->replica);
+    zk_buffer_t reason = ZK_BUFFER_INIT;
+
+    if (zk_zab_is_serving(zab) || zk_zab_refusal(zab) != NULL)
+        return;
+    if (facts->missing_logs != NULL && zk_zab_state(zab) == ZK_SERVER_LOOKING)
+        zk_buffer_printf(&reason, "the latest transaction logs are missing, so %s", facts->missing_logs);
+    else
+        zk_zab_explain(zab, &reason);
+    if (zk_buffer_size(&reason) > 0)
+        zk_buffer_printf(out, ZK_HEALTH_NO_LEADER_KEY "%.*s\n", (int)zk_buffer_size(&reason),
+                         (const char *)zk_buffer_bytes(&reason));
+    zk_buffer_free(&reason);
+}
+
+bool zk_no_leader_answer(zk_fourlw_t *fourlw, const zk_admin_facts_t *facts, uint64_t client, uint32_t word,
+                         zk_str_t argument)
+{
+    zk_buffer_t line = ZK_BUFFER_INIT, out = ZK_BUFFER_INIT;
+    bool is_answered;
+
+    if (word == zk_get_u32("srvr"))
+        zk_no_leader_print(facts, &line);
+    is_answered =
+        zk_buffer_size(&line) > 0 && zk_fourlw_reply(fourlw, client, word, argument, &out) == ZK_FOURLW_ANSWERED;
+    if (is_answered) {
+        zk_buffer_append(&out, zk_buffer_bytes(&line), zk_buffer_size(&line));
+        zk_net_send(facts->net, client, zk_buffer_bytes(&out), zk_buffer_size(&out));
+        zk_net_close(facts->net, client);
+    }
+    zk_buffer_free(&line);
+    zk_buffer_free(&out);
+    return is_answered;
+}
