@@ -81,7 +81,7 @@ def test_standalone_writes_are_kept_and_all_commands_give_the_reason(build, ours
     for command, sid in (('status', 1), ('ready', 1), ('health', 1), ('health', 2)):
         done = run(build.server, command, ensemble[sid].config_path, code=1)
         text = ' '.join((done.stdout + done.stderr).split())
-        assert 'refuses to follow server 3' in text and 'zktool recover' in text and 'move version-2' in text
+        assert 'refuses to follow server 3' in text and 'empty the other members' in text and 'move version-2' in text
         assert text.index('To discard the data of server 1') < text.index('To keep the data of server 1')
         assert 'no quorum' not in text
 

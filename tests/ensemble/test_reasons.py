@@ -67,3 +67,50 @@ def test_different_server_lists_are_the_reason(ours):
     ensemble[1].launch()
     output_with(ensemble[1], 'status', 'server 3 has a different server list')
     assert 'reach each other' not in output_with(ensemble[1], 'health', 'no leader: server 3 has a different server list')
+
+
+def test_stopping_the_refused_server_restores_service(ours):
+    ensemble = steps.patient([ours] * 3, cfg={'initLimit': '8'}).start()
+    create(ensemble[1], '/app')
+    same_tree(ensemble)
+    ensemble[3].stop()
+    create(ensemble.settle()[1], '/app/kept')
+    same_tree(ensemble.up())
+    stop_all(ensemble)
+    run_alone(ensemble[3], lambda client: [client.create(f'/stray{number}') for number in range(30)])
+    for name in 'currentEpoch', 'acceptedEpoch':  # it wins every election
+        (files_of(ensemble[3]) / name).write_text('9')
+    launch(ensemble, 3, 1)[1].wait_for_log('refuses to follow server 3')
+    launch(ensemble, 2)
+    status = output_with(ensemble[1], 'status', 'stop server 3')
+    assert status.index('stop server 3') < min(status.index('To keep'), status.index('To discard'))
+    assert_reason(ensemble[3], 'If they refuse its data, stop this server')
+    ensemble[3].stop()
+    assert stat_of(ensemble.settle()[1], '/app/kept')
+    files_of(ensemble[3]).rename(ensemble[3].home + '/away')
+    assert '/app/kept' in same_tree(launch(ensemble, 3).settle())
+
+
+def test_a_server_with_standalone_writes_does_not_advise_stopping_an_intact_member(ours):
+    ensemble = steps.patient([ours] * 3).start()
+    stop_all(ensemble)
+    run_alone(ensemble[3], lambda client: client.create('/stray'))
+    create(launch(ensemble, 1, 2).settle()[1], '/a', '/b', '/c')
+    stop_all(ensemble)
+    assert 'stop server 1' not in output_with(launch(ensemble, 1, 3)[3], 'status', 'refuses to follow server 1')
+
+
+def test_emptying_the_other_members_keeps_the_data_of_the_refusing_one(ours):
+    ensemble = steps.patient([ours] * 3).start()
+    stop_all(ensemble)
+    create(ensemble.start()[3], '/old')
+    stop_all(ensemble)
+    for sid in 1, 2:
+        shutil.rmtree(files_of(ensemble[sid]))
+    create(launch(ensemble, 1, 2).settle()[1], '/new')
+    status = output_with(launch(ensemble, 3)[3], 'status', 'To keep the data of server 3, empty the other members')
+    assert 'zktool recover' not in status
+    stop_all(ensemble)
+    for sid in 1, 2:
+        files_of(ensemble[sid]).rename(ensemble[sid].home + '/away')
+    assert '/old' in same_tree(launch(ensemble, 1, 2, 3).settle())

@@ -41,7 +41,7 @@ def _choose_history(operator, machine):
         return False
     machine.check_unchanged()
     status = operator.run(operator.build.server, 'status', machine.config_path, code=None).stdout
-    if 'zktool recover --to' not in status or 'move version-2 out of' not in status:
+    if 'To keep the data of server' not in status or 'move version-2 out of' not in status:
         return False
     operator.random.choice([_discard, _recover])(operator, machine)
     return True
