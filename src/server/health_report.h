@@ -32,12 +32,13 @@ typedef struct zk_health_sources {
     const zk_health_trends_t *trends;
     bool is_volume_hung; /* that of the snapshots and epochs */
     bool has_unmerged;   /* a leader has replaced standalone data, whose files are still there */
+    bool has_other_log_dir; /* it started without its latest logs, and now writes into the directory that it found */
 } zk_health_sources_t;
 
 /* The measurements from which this server's problems follow; -1: unknown, or not applicable. */
 typedef struct zk_health_readings {
     bool is_disk_hung, lacks_files, is_detached, is_log_lost, has_saved_again;
-    bool has_failed_reload, has_public_client_port, has_unmerged;
+    bool has_failed_reload, has_public_client_port, has_unmerged, has_other_log_dir;
     const char *unusable_file;    /* what is wrong with a certificate or JAAS file; NULL: nothing */
     zk_space_level_t disk_space_level;
     int64_t disk_free_bytes, disk_full_in_ms, fsync_ms;

@@ -4,6 +4,8 @@
 
 #include "store/store.h"
 
+#define ZK_OWNER_LATER_LOGS "Later logs were written into another directory at that path, and a mount may hide them"
+
 /* Write the owner file of DIR, a directory of STORE that this process has locked.  A failure is ignored. */
 void zk_owner_write(const zk_store_t *store, const char *dir, apr_pool_t *scratch);
 

@@ -114,3 +114,33 @@ def test_emptying_the_other_members_keeps_the_data_of_the_refusing_one(ours):
     for sid in 1, 2:
         files_of(ensemble[sid]).rename(ensemble[sid].home + '/away')
     assert '/old' in same_tree(launch(ensemble, 1, 2, 3).settle())
+
+
+def test_a_replaced_log_volume_is_reported_and_unmounting_it_again_loses_nothing(build, ours):
+    def switch(member, name):
+        member.stop()
+        use_logs(member, name)
+        member.launch()
+        ensemble.settle()
+
+    ensemble = with_log_volumes(ours)
+    for member in ensemble:
+        switch(member, 'below')
+        output_with(member, 'health', f'warning: server {member.sid}: it started without its latest logs')
+    create(ensemble[1], '/latest')
+    stop_all(ensemble)
+    for member in ensemble:
+        use_logs(member, 'volume')
+    advice = run(build.tool, 'recover', ensemble[1].config_path, code=None, merged=True).stdout
+    assert 'a mount may hide them' in advice and 'paddock.owner' not in advice
+    launch(ensemble, 1, 2, 3)[1].wait_for_log('a mount may hide them')
+    assert_reason(ensemble[1], 'a mount may hide them')
+    stop_all(ensemble)
+    for member in ensemble:
+        use_logs(member, 'below')
+    assert '/latest' in same_tree(launch(ensemble, 1, 2, 3).settle())
+    for member in ensemble:
+        switch(member, 'volume')
+    assert '/latest' in same_tree(ensemble)
+    ensemble[1].stop()
+    assert 'server 1: it started without' not in output_with(launch(ensemble, 1).settle()[1], 'health', 'status: ')
