@@ -17,6 +17,7 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "config/config.h"
 #include "store/continuity.h"
 #include "store/datadir.h"
 #include "store/logged.h"
@@ -31,11 +32,15 @@
 #include "zktool/text.h"
 
 #define STRING_BYTES_MAX ((int64_t)1 << 30)
+#define GIVEN_UP "the latest transaction logs are missing, and the file 'initialize' gives them up"
 
 typedef struct check_job {
     zk_tool_t *tool;
     zk_store_t *store;
     bool is_archive;
+    bool has_config;
+    bool is_member; /* of an ensemble with other voters; without a configuration, it has been one */
+    bool loses_vote; /* a member would start despite the failure of the check */
     int64_t last_zxid; /* of the logs so far; 0: none */
     zk_snapshot_list_t snapshots;
     int findings;
@@ -290,6 +295,23 @@ static apr_status_t check_epochs(check_job_t *job, int64_t last_zxid, zk_note_t 
     return APR_SUCCESS;
 }
 
+/* As a start does, but fails also if a member would start without its logs. */
+static apr_status_t find_lost_logs(check_job_t *job, zk_note_t *note)
+{
+    zk_store_t *store = job->store;
+    apr_status_t rv;
+
+    if (!store->separate && !job->has_config) /* the log directory was probably just not given */
+        return APR_SUCCESS;
+    store->options.others_vote = job->is_member;
+    rv = zk_store_find_lost_logs(store, job->tool->pool, note);
+    job->loses_vote = atomic_load(&store->awaits_logs);
+    if (job->loses_vote)
+        return zk_note(note, ZK_E_CONFIG, "the latest transaction logs are missing from '%s', so %s", store->log_dir,
+                       store->logs_advice);
+    return rv;
+}
+
 static apr_status_t rehearse(check_job_t *job, zk_note_t *note)
 {
     static const zk_store_sink_t nothing = {.baton = NULL};
@@ -301,13 +323,14 @@ static apr_status_t rehearse(check_job_t *job, zk_note_t *note)
     const char *last_dir = zk_lost_logs_last_dir(job->store->snapshot_dir, job->tool->pool);
     apr_status_t rv = zk_store_check_misplaced(job->store, job->tool->pool, note);
 
-    if (rv == APR_SUCCESS && job->store->separate) /* else the log directory was probably just not
-                                                    * given */
-        rv = zk_store_find_lost_logs(job->store, job->tool->pool, note);
+    if (rv == APR_SUCCESS)
+        rv = find_lost_logs(job, note);
     if (rv == APR_SUCCESS)
         rv = zk_store_part_with_old_logs(job->store, false, job->tool->pool, note);
-    if (rv == APR_SUCCESS)
-        rv = zk_store_rehearse(job->store, &nothing, &loaded, job->tool->pool, note);
+    if (rv != APR_SUCCESS)
+        return rv;
+    rv = zk_store_rehearse(job->store, &nothing, &loaded, job->tool->pool, note);
+    job->loses_vote = job->is_member && (rv == ZK_E_CORRUPT || rv == ZK_E_NO_SNAPSHOT);
     if (rv != APR_SUCCESS)
         return rv;
     if (loaded.fresh && loaded.txns_count == 0)
@@ -326,7 +349,10 @@ static apr_status_t rehearse(check_job_t *job, zk_note_t *note)
     loss = zk_logged_describe_loss(logged, loaded.last_zxid, job->tool->pool);
     if (loss != NULL)
         found(job, loss);
-    if (!job->store->separate && job->last_zxid == 0 && last_dir != NULL && strcmp(last_dir, ".") != 0)
+    if (job->store->lacks_logs)
+        found(job, GIVEN_UP);
+    else if (!job->store->separate && !job->has_config && job->last_zxid == 0 && last_dir != NULL &&
+             strcmp(last_dir, ".") != 0)
         found(job, ZK_TOOL_NO_LOGS);
     return check_epochs(job, loaded.last_zxid, note);
 }
@@ -408,6 +434,34 @@ static int check_archive(check_job_t *job, const char *dir)
     return end_check(job);
 }
 
+static bool is_member(const check_job_t *job, const check_words_t *words)
+{
+    const zk_server_list_t *servers = words->has_config ? words->config.server->servers : NULL;
+    int64_t epoch = 0;
+
+    if (words->has_config)
+        return servers != NULL && servers->voters_count > 1;
+    return zk_epoch_read(&epoch, job->store, "currentEpoch", job->tool->pool, NULL) == APR_SUCCESS && epoch > 0;
+}
+
+static int check_for_java(check_job_t *job, const check_words_t *words)
+{
+    zk_note_t note = {""};
+    /* The check of the contents reports missing snapshots and unreadable files. */
+    bool lacks_logs = find_lost_logs(job, &note) == ZK_E_CONFIG;
+
+    return zk_tool_check_java(job->tool, job->store, words->release, words->has_config ? &words->config : NULL,
+                              lacks_logs ? note.text : job->store->lacks_logs ? GIVEN_UP : NULL);
+}
+
+static const char *describe_failure(const check_job_t *job)
+{
+    if (!job->loses_vote)
+        return "a server would refuse to start";
+    return job->has_config ? "this member would start without a vote"
+                           : "a standalone server would refuse to start, and a member would start without a vote";
+}
+
 int zk_tool_check(zk_tool_t *tool, const zk_arguments_t *arguments)
 {
     zk_store_options_t options = {.autocreate_db = true, .record_bytes_max = STRING_BYTES_MAX};
@@ -431,16 +485,17 @@ int zk_tool_check(zk_tool_t *tool, const zk_arguments_t *arguments)
     options.log_dir = words.dirs[1] != NULL ? zk_tool_data_dir(words.dirs[1], tool->pool) : NULL;
     zk_store_describe(&job.store, &options, tool->pool);
     check_lock(&job);
+    job.has_config = words.has_config;
+    job.is_member = is_member(&job, &words);
     if (words.release != 0)
-        return zk_tool_check_java(tool, job.store, words.release,
-                                  words.has_config ? &words.config : NULL);
+        return check_for_java(&job, &words);
     rv = check_snapshots(&job, &note);
     if (rv == APR_SUCCESS)
         rv = check_logs(&job, &note);
     if (rv == APR_SUCCESS)
         rv = rehearse(&job, &note);
     if (rv != APR_SUCCESS) {
-        fprintf(tool->out, "a server would refuse to start: %s\n", note.text);
+        fprintf(tool->out, "%s: %s\n", describe_failure(&job), note.text);
         return ZK_TOOL_INVALID;
     }
     return end_check(&job);

@@ -36,6 +36,7 @@
 #include "config/entries.h"
 #include "config/survey.h"
 #include "store/datadir.h"
+#include "store/logged.h"
 #include "store/recover.h"
 #include "store/snapshot_read.h"
 #include "store/txnlog_read.h"
@@ -730,18 +731,25 @@ static apr_status_t take_contents(java_job_t *job, zk_store_t *store, contents_t
 }
 
 int zk_tool_check_java(zk_tool_t *tool, zk_store_t *store, int release,
-                       const zk_tool_config_t *config)
+                       const zk_tool_config_t *config, const char *lost_logs)
 {
     java_job_t job = {.tool = tool, .release = release, .config = config};
     contents_t contents = {
         .ttls = ZK_MAP_STR_INIT, .containers = ZK_MAP_STR_INIT, .arena = zk_arena_create()};
     zk_store_loaded_t loaded = {0};
     zk_note_t note = {""};
+    const int64_t logged = zk_logged_zxid(store->log_dir, tool->pool); /* before the load: a server may be writing */
+    const char *loss;
 
     fprintf(tool->out, "a Java server %d.%d with this data:\n", release / 10000,
             release / 100 % 100);
     if (take_contents(&job, store, &contents, &loaded, &note) != APR_SUCCESS)
         say(&job, ZK_TOOL_INVALID, "no server would start: %s", note.text);
+    else if ((loss = zk_logged_describe_loss(logged, loaded.last_zxid, tool->pool)) != NULL)
+        say(&job, ZK_TOOL_FAILED, "%s", loss);
+    if (lost_logs != NULL)
+        say(&job, ZK_TOOL_INVALID, "it would use an old state without a warning: %s. ZooKeeper can take over "
+            "once Paddock has served here", lost_logs);
     check_logs_found(&job, store);
     check_unfinished(&job, store, &loaded);
     check_ttls(&job, &contents, store->options.data_dir);

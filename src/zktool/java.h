@@ -13,9 +13,10 @@ enum { ZK_TOOL_JAVA_NEWEST = 30900 };
 bool zk_tool_java_release(const char *text, int *release);
 
 /* Print what a Java server of RELEASE would do with STORE, and how to prevent it.  CONFIG (may be
- * NULL) is the zoo.cfg that it would read.  The exit code: 0 nothing to do; 1 it would start, but
- * lose data, or something is unverified; 2 it would refuse, or start with an old state. */
+ * NULL) is the zoo.cfg that it would read.  LOST_LOGS (may be NULL) says why Paddock would not use these logs.
+ * The exit code: 0 nothing to do; 1 it would start, but lose data, or something is unverified; 2 it would refuse,
+ * or start with an old state. */
 int zk_tool_check_java(zk_tool_t *tool, zk_store_t *store, int release,
-                       const zk_tool_config_t *config);
+                       const zk_tool_config_t *config, const char *lost_logs);
 
 #endif

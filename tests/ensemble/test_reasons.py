@@ -144,3 +144,23 @@ def test_a_replaced_log_volume_is_reported_and_unmounting_it_again_loses_nothing
     assert '/latest' in same_tree(ensemble)
     ensemble[1].stop()
     assert 'server 1: it started without' not in output_with(launch(ensemble, 1).settle()[1], 'health', 'status: ')
+
+
+def test_zktool_check_says_what_a_start_without_the_latest_logs_does(build, ours):
+    def assert_checks(cure):
+        for words in [member.config_path], [member.data_dir, member.cfg['dataLogDir']]:
+            report = run(build.tool, 'check', *words, code=2).stdout
+            assert 'would start without a vote' in report and cure in report and 'paddock.owner' not in report
+            report = run(build.tool, 'check', '--for', 'java', *words, code=2).stdout
+            assert 'it would use an old state' in report and cure in report
+
+    ensemble = with_log_volumes(ours)
+    member = ensemble[1]
+    member.stop()
+    use_logs(member, 'below')
+    assert_checks('If the log volume is not mounted')
+    create(launch(ensemble, 1).settle()[1], '/latest')
+    member.stop()
+    run(build.tool, 'check', member.config_path)
+    use_logs(member, 'volume')
+    assert_checks('a mount may hide them')

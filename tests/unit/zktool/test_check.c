@@ -19,6 +19,9 @@ static void a_good_directory_has_no_findings(void)
     contains(ran.out, "a server would load snapshot of zxid 0x55 and 7 transactions, up to zxid "
                       "0x5c\n");
     CU_ASSERT_EQUAL(run_tool("", "check", join(dir, "data/version-2"), NULL).code, ZK_TOOL_OK);
+    zk_test_write_text(join(dir, "data/version-2/" ZK_STORE_LOGGED), "1000\n");
+    contains(run_tool("", "check", "--for", "java", join(dir, "data"), NULL).out,
+             "LOSS: transaction logs were deleted");
 }
 
 static void separate_log_directories_and_epoch_files_are_checked(void)
@@ -61,6 +64,13 @@ static void a_log_directory_whose_mount_is_missing_is_reported_as_a_refused_star
     ran = run_tool("", "check", join(dir, "data"), join(dir, "datalog"), NULL);
     CU_ASSERT_EQUAL(ran.code, ZK_TOOL_INVALID);
     contains(ran.out, "the transaction logs are missing");
+    ran = run_tool("", "check", "--for", "java", join(dir, "data"), join(dir, "datalog"), NULL);
+    CU_ASSERT_EQUAL(ran.code, ZK_TOOL_INVALID);
+    contains(ran.out, "the transaction logs are missing");
+    zk_test_write_text(join(dir, "datalog/initialize"), "");
+    ran = run_tool("", "check", join(dir, "data"), join(dir, "datalog"), NULL);
+    CU_ASSERT_EQUAL(ran.code, ZK_TOOL_FAILED);
+    contains(ran.out, "'initialize' gives them up");
 }
 
 static void a_torn_tail_is_reported_and_not_changed(void)
