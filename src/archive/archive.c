@@ -44,6 +44,7 @@ enum {
     SLOW_LOGS = 16,
     STALL_MS_MAX = 2000,
     ACTIVE_BYTES_MAX = 8 << 20, /* a larger active log is not copied again, but finished */
+    SNAPSHOTS_KEPT_MIN = 4, /* after a jump of the clock, all earlier ones look expired */
     SHARES_OF_KEEP = 30 /* an archived snapshot at least each 30th of archive.keep */
 };
 
@@ -222,7 +223,7 @@ static apr_status_t expire(zk_archive_t *archive, apr_pool_t *scratch, zk_note_t
     rv = zk_archive_may_claim(&is_ours, archive->place.folder, &who, scratch, note);
     if (rv != APR_SUCCESS || !is_ours)
         return rv;
-    return zk_archive_expire(archive->place.folder, plat_wall_ms() - archive->options.keep_ms,
+    return zk_archive_expire(archive->place.folder, plat_wall_ms() - archive->options.keep_ms, SNAPSHOTS_KEPT_MIN,
                              &count, scratch, note);
 }
 

@@ -54,7 +54,7 @@ static apr_status_t remove_first(const zk_data_file_t *files, size_t count, int3
     return APR_SUCCESS;
 }
 
-apr_status_t zk_archive_expire(const char *folder, int64_t before_ms, int32_t *count,
+apr_status_t zk_archive_expire(const char *folder, int64_t before_ms, size_t snapshots_min, int32_t *count,
                                apr_pool_t *scratch, zk_note_t *note)
 {
     const zk_data_file_t *snapshots;
@@ -71,7 +71,7 @@ apr_status_t zk_archive_expire(const char *folder, int64_t before_ms, int32_t *c
     if (rv != APR_SUCCESS)
         return rv;
     for (base = snapshots_count; base > 0; base--)
-        if (apr_time_as_msec(snapshots[base - 1].mtime) <= before_ms)
+        if (snapshots_count - base + 1 >= snapshots_min && apr_time_as_msec(snapshots[base - 1].mtime) <= before_ms)
             break;
     if (base == 0)
         return APR_SUCCESS;

@@ -7,9 +7,9 @@
 
 #include "base/status.h"
 
-/* Remove files of FOLDER so that every moment since BEFORE_MS (wall clock) can still be rebuilt; *COUNT
- * receives their number. */
-apr_status_t zk_archive_expire(const char *folder, int64_t before_ms, int32_t *count,
+/* Remove files of FOLDER so that every moment since BEFORE_MS (wall clock) can still be rebuilt, and the newest
+ * SNAPSHOTS_MIN snapshots stay; *COUNT receives their number. */
+apr_status_t zk_archive_expire(const char *folder, int64_t before_ms, size_t snapshots_min, int32_t *count,
                                apr_pool_t *scratch, zk_note_t *note);
 
 #endif

@@ -8,6 +8,7 @@
 #include "base/moment.h"
 
 #define MAX_AGE_MS_MIN 2000
+#define KEEP_MS_USUAL_MIN 3600000
 
 /* A hundred years: more is `forever`. */
 #define KEEP_MS_MAX (INT64_C(36525) * 24 * 3600 * 1000)
@@ -50,6 +51,10 @@ apr_status_t zk_config_check_archive(zk_config_t *config, const char *name, zk_n
         return zk_config_refuse(
             &keep, note, "'%s' is no span of time (30d, 12h, 90m, 4w or forever is expected)",
             config->archive_keep);
+    if (config->archive_dir != NULL && config->archive_keep_ms < KEEP_MS_USUAL_MIN)
+        zk_config_say(config, ZK_LOG_WARN,
+                      "archive.keep=%s keeps less than an hour, because m means minutes. Write months in days: "
+                      "180d for six months", config->archive_keep);
     if (!zk_moment_read_span(&config->archive_max_age_ms, config->archive_max_age) ||
         config->archive_max_age_ms < MAX_AGE_MS_MIN)
         return zk_config_refuse(&max_age, note, "'%s' is not a duration of at least 2s, such as 30s or 5m",

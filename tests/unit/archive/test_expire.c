@@ -17,17 +17,22 @@ static void set_age(const char *name, int days)
 }
 
 /* Expire files that no moment of the last DAYS needs; returns the names that stay. */
-static const char *expire(int days)
+static const char *expire_but(int days, size_t snapshots_min)
 {
     int32_t count;
     zk_note_t note;
 
     CU_ASSERT_EQUAL(zk_archive_expire(zk_store_snapshot_dir(fixture_store()),
-                                      apr_time_as_msec(apr_time_now()) - days * DAY_MS, &count,
+                                      apr_time_as_msec(apr_time_now()) - days * DAY_MS, snapshots_min, &count,
                                       zk_test_pool(), &note),
                     APR_SUCCESS);
     return apr_pstrcat(zk_test_pool(), fixture_log_names("snapshot"), " ", fixture_log_names("log"),
                        NULL);
+}
+
+static const char *expire(int days)
+{
+    return expire_but(days, 1);
 }
 
 static void setup(void)
@@ -64,7 +69,14 @@ static void where_that_snapshot_is_damaged_an_older_one_stays(void)
     CU_ASSERT_STRING_EQUAL(expire(5), "snapshot.5 snapshot.f log.1 log.10 log.a");
 }
 
+static void the_newest_snapshots_stay_at_any_age(void)
+{
+    CU_ASSERT_STRING_EQUAL(expire_but(0, 4), "snapshot.0 snapshot.5 snapshot.f log.1 log.10 log.a");
+    CU_ASSERT_STRING_EQUAL(expire_but(0, 2), "snapshot.5 snapshot.f log.1 log.10 log.a");
+}
+
 static const zk_test_t tests[] = {
+    {"the newest snapshots stay at any age", the_newest_snapshots_stay_at_any_age},
     {"the last snapshot before the time stays, with the logs after it",
      the_last_snapshot_before_the_time_stays_with_the_logs_after_it},
     {"where that snapshot is damaged, an older one stays",

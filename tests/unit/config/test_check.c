@@ -129,6 +129,8 @@ static void session_timeouts_depend_on_ticktime_and_the_minimum_is_below_the_max
 
 static void the_time_that_an_archive_reaches_back_has_a_unit(void)
 {
+    int warnings;
+
     config_accepted("archive.dir=/mnt/archive");
     CU_ASSERT_EQUAL(config->archive_keep_ms, INT64_C(30) * 24 * 3600 * 1000);
     CU_ASSERT_EQUAL(config->archive_max_age_ms, 60000);
@@ -136,6 +138,10 @@ static void the_time_that_an_archive_reaches_back_has_a_unit(void)
     config_refused("archive.maxAge=60", "key 'archive.maxAge'", "such as 30s");
     config_accepted("archive.keep=90m");
     CU_ASSERT_EQUAL(config->archive_keep_ms, INT64_C(90) * 60 * 1000);
+    config_accepted("archive.dir=/a\narchive.keep=1h");
+    warnings = config_warnings();
+    config_accepted("archive.dir=/a\narchive.keep=6m");
+    CU_ASSERT_EQUAL(config_warnings(), warnings + 1);
     config_accepted("archive.keep=forever");
     CU_ASSERT_EQUAL(config->archive_keep_ms, INT64_MAX);
     config_refused("archive.keep=30", "key 'archive.keep'", "30d, 12h, 90m, 4w or forever");
