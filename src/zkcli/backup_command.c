@@ -28,8 +28,9 @@ enum {
     ZNODES_AT_ONCE = 10000
 };
 
-typedef struct transfer {
+typedef struct zk_backup_transfer {
     zk_shell_t *shell;
+    zk_client_t *client;
     const char *name;
     zk_cli_backup_file_t *file; /* NULL before the first answer */
     int64_t zxid, size;
@@ -72,7 +73,7 @@ static void ask(transfer_t *transfer, int64_t from)
                                          .watch = ZK_WATCH_NONE};
 
     transfer->waiting++;
-    zk_client_submit(transfer->shell->client, &request, on_answer, transfer);
+    zk_client_submit(transfer->client, &request, on_answer, transfer);
 }
 
 static void ask_for_more(transfer_t *transfer)
@@ -115,19 +116,36 @@ static void take_part(transfer_t *transfer, const zk_get_backup_response_t *resp
         ask_for_more(transfer);
 }
 
+/* Count a response with CODE.  True if the transfer continues with it; otherwise TRANSFER may be freed. */
+static bool accept_response(transfer_t *transfer, int32_t code)
+{
+    transfer->waiting--;
+    if (transfer->is_abandoned) {
+        if (transfer->waiting == 0)
+            free_transfer(transfer);
+        return false;
+    }
+    if (!transfer->is_over && code != ZK_CODE_OK) {
+        transfer->code = code;
+        transfer->is_over = true;
+    }
+    return !transfer->is_over;
+}
+
+static void on_synced(void *baton, int32_t code, zk_str_t body)
+{
+    (void)body;
+    if (accept_response(baton, code))
+        ask(baton, -1);
+}
+
 static void on_answer(void *baton, int32_t code, zk_str_t body)
 {
     transfer_t *transfer = baton;
     zk_reader_t reader = zk_reader(body.data, zk_str_size(body));
     zk_get_backup_response_t response;
 
-    transfer->waiting--;
-    if (transfer->is_abandoned && transfer->waiting == 0)
-        free_transfer(transfer);
-    else if (!transfer->is_over && code != ZK_CODE_OK) {
-        transfer->code = code;
-        transfer->is_over = true;
-    } else if (!transfer->is_over) {
+    if (accept_response(transfer, code)) {
         zk_arena_reset(transfer->arena);
         if (!zk_record_decode(&zk_record_get_backup_response, &response, &reader,
                               transfer->arena)) {
@@ -161,13 +179,18 @@ static apr_status_t count_znode(void *baton, zk_str_t path, zk_str_t data, int64
     if (++transfer->znodes % ZNODES_AT_ONCE != 0)
         return APR_SUCCESS;
     zk_cli_show_progress(transfer->shell, "backup: %" PRId64 " znodes verified", transfer->znodes);
-    zk_client_step(transfer->shell->client, 0);
+    zk_client_step(transfer->client, 0);
     return plat_interrupt_seen() ? APR_EINTR : APR_SUCCESS;
 }
 
-/* HAS_BEGUN: a part had come. */
-static int tell_code(zk_shell_t *shell, int32_t code, bool has_begun)
+static int tell_code(const transfer_t *transfer)
 {
+    zk_shell_t *shell = transfer->shell;
+    const int32_t code = transfer->code;
+    const bool has_begun = transfer->size > 0;
+
+    if (code == ZK_CODE_CONNECTION_LOSS && zk_client_session_id(transfer->client) != 0)
+        zk_cli_fail(shell, ZK_CLI_CONNECTION_LOST);
     zk_cli_fail_by_code(shell, code);
     switch (code) {
     case ZK_CODE_UNIMPLEMENTED:
@@ -206,6 +229,7 @@ static int finish(transfer_t *transfer, zk_cli_backup_summary_t *summary)
                                       &transfer->note) != APR_SUCCESS;
     else if (transfer->file != NULL)
         zk_cli_backup_file_drop(transfer->file);
+    transfer->file = NULL;
     zk_cli_end_progress(shell);
     if (plat_interrupt_seen() && (transfer->is_failed || !is_whole))
         return ZK_CLI_FAILED;
@@ -214,9 +238,59 @@ static int finish(transfer_t *transfer, zk_cli_backup_summary_t *summary)
         return ZK_CLI_FAILED;
     }
     if (!is_whole)
-        return tell_code(shell, transfer->code, transfer->size > 0);
-    *summary = (zk_cli_backup_summary_t){info.nodes_count - 1, transfer->zxid, bytes, transfer->has_data};
+        return tell_code(transfer);
+    *summary = (zk_cli_backup_summary_t){info.nodes_count, transfer->zxid, bytes, transfer->has_data};
     return ZK_CLI_OK;
+}
+
+zk_backup_transfer_t *zk_backup_transfer_begin(zk_shell_t *shell, zk_client_t *client, const char *name, bool syncs)
+{
+    const zk_sync_request_t root = {zk_str("/")};
+    const zk_client_request_t sync = {
+        .opcode = ZK_OP_SYNC, .desc = &zk_record_sync_request, .record = &root, .raw = ZK_STR_NULL};
+    transfer_t *transfer = zk_calloc(1, sizeof(*transfer));
+
+    *transfer = (transfer_t){.shell = shell, .client = client, .name = name, .arena = zk_arena_create()};
+    if (syncs) {
+        transfer->waiting++;
+        zk_client_submit(client, &sync, on_synced, transfer);
+    } else {
+        ask(transfer, -1);
+    }
+    return transfer;
+}
+
+int64_t zk_backup_transfer_bytes(const zk_backup_transfer_t *transfer)
+{
+    return transfer->taken;
+}
+
+bool zk_backup_transfer_step(zk_backup_transfer_t *transfer, int64_t timeout_ms)
+{
+    zk_client_step(transfer->client, timeout_ms);
+    if (transfer->size == 0)
+        zk_cli_show_progress(transfer->shell, "backup: the server writes a snapshot");
+    else
+        zk_cli_show_progress(transfer->shell, "backup: %" PRId64 " of %" PRId64 " MB", transfer->taken >> 20,
+                             transfer->size >> 20);
+    return !transfer->is_over;
+}
+
+void zk_backup_transfer_abandon(zk_backup_transfer_t *transfer)
+{
+    if (transfer->file != NULL)
+        zk_cli_backup_file_drop(transfer->file);
+    transfer->is_abandoned = true;
+    if (transfer->waiting == 0)
+        free_transfer(transfer);
+}
+
+int zk_backup_transfer_finish(zk_backup_transfer_t *transfer, zk_cli_backup_summary_t *summary)
+{
+    int exit_code = finish(transfer, summary);
+
+    zk_backup_transfer_abandon(transfer);
+    return exit_code;
 }
 
 /* ---- the command ---- */
@@ -262,30 +336,6 @@ bool zk_cli_may_write_backup(zk_shell_t *shell, const char *name, bool replaces)
     return false;
 }
 
-int zk_cli_download_backup(zk_shell_t *shell, const char *name, zk_cli_backup_summary_t *summary)
-{
-    transfer_t *transfer = zk_calloc(1, sizeof(*transfer));
-    int exit_code;
-
-    transfer->shell = shell;
-    transfer->name = name;
-    transfer->arena = zk_arena_create();
-    ask(transfer, -1);
-    while (!transfer->is_over && !plat_interrupt_seen()) {
-        zk_client_step(shell->client, STEP_MS);
-        if (transfer->size == 0)
-            zk_cli_show_progress(shell, "backup: the server writes a snapshot");
-        else
-            zk_cli_show_progress(shell, "backup: %" PRId64 " of %" PRId64 " MB",
-                                 transfer->taken >> 20, transfer->size >> 20);
-    }
-    exit_code = finish(transfer, summary);
-    transfer->is_abandoned = true;
-    if (transfer->waiting == 0)
-        free_transfer(transfer);
-    return exit_code;
-}
-
 void zk_cli_print_backup(zk_shell_t *shell, const char *name, const zk_cli_backup_summary_t *summary)
 {
     zk_buffer_printf(&shell->out, "%s: %" PRId64 " znodes at zxid 0x%" PRIx64 ", %" PRId64 " bytes\n", name,
@@ -295,6 +345,7 @@ void zk_cli_print_backup(zk_shell_t *shell, const char *name, const zk_cli_backu
 int zk_cli_run_backup(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
     zk_cli_backup_summary_t summary = {0};
+    zk_backup_transfer_t *transfer;
     int32_t code;
     int exit_code;
 
@@ -304,7 +355,10 @@ int zk_cli_run_backup(zk_shell_t *shell, const zk_arguments_t *arguments)
     code = zk_client_sync(shell->client, zk_str("/"), shell->arena);
     if (code == ZK_CODE_AUTH_FAILED || code == ZK_CODE_SESSION_CLOSED_REQUIRE_SASL_AUTH)
         return zk_cli_finish(shell, code, "/");
-    exit_code = zk_cli_download_backup(shell, arguments->words[0], &summary);
+    transfer = zk_backup_transfer_begin(shell, shell->client, arguments->words[0], false);
+    while (zk_backup_transfer_step(transfer, STEP_MS) && !plat_interrupt_seen())
+        continue;
+    exit_code = zk_backup_transfer_finish(transfer, &summary);
     if (exit_code != ZK_CLI_OK)
         return exit_code;
     zk_cli_print_backup(shell, arguments->words[0], &summary);

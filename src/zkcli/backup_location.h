@@ -26,6 +26,18 @@ const char *zk_backup_location_path(const zk_backup_location_t *location, const 
 /* The *NAMES at LOCATION that are not ZK_BACKUP_FOREIGN, as const char *, in strcmp order. */
 apr_status_t zk_backup_location_list(apr_array_header_t **names, const zk_backup_location_t *location, zk_note_t *note);
 
+typedef struct zk_backup_entry {
+    const char *name; /* first, so that entries sort like names */
+    int64_t bytes;
+} zk_backup_entry_t;
+
+/* The same files with their sizes, as zk_backup_entry_t. */
+apr_status_t zk_backup_location_list_sizes(apr_array_header_t **files, const zk_backup_location_t *location,
+                                           zk_note_t *note);
+
+/* True if LOCATION turns out to name a file. */
+bool zk_backup_location_is_file(const zk_backup_location_t *location);
+
 /* True if NAMES, a result of zk_backup_location_list, contains NAME. */
 bool zk_backup_names_contain(const apr_array_header_t *names, const char *name);
 

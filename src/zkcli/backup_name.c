@@ -47,6 +47,39 @@ zk_backup_kind_t zk_backup_name_kind(const char *name)
                                                                                        : ZK_BACKUP_FOREIGN;
 }
 
+static int number_at(const char *digits, int count)
+{
+    int number = 0;
+
+    while (count-- > 0)
+        number = 10 * number + (*digits++ - '0');
+    return number;
+}
+
+int64_t zk_backup_name_time_ms(const char *name)
+{
+    const char *stamp = strstr(name, PREFIX) + strlen(PREFIX);
+    apr_time_exp_t parts = {.tm_year = number_at(stamp, 4) - 1900,
+                            .tm_mon = number_at(stamp + 4, 2) - 1,
+                            .tm_mday = number_at(stamp + 6, 2),
+                            .tm_hour = number_at(stamp + 9, 2),
+                            .tm_min = number_at(stamp + 11, 2),
+                            .tm_sec = number_at(stamp + 13, 2),
+                            .tm_usec = 1000 * number_at(stamp + 16, 3)};
+    apr_time_t time;
+
+    if (parts.tm_mon < 0 || parts.tm_mon > 11 || apr_time_exp_gmt_get(&time, &parts) != APR_SUCCESS)
+        return 0;
+    return apr_time_as_msec(time);
+}
+
+const char *zk_backup_name_time_text(const char *name, apr_pool_t *pool)
+{
+    const char *at = strstr(name, PREFIX) + strlen(PREFIX);
+
+    return apr_psprintf(pool, "%.4s-%.2s-%.2s %.2s:%.2s:%.2s UTC", at, at + 4, at + 6, at + 9, at + 11, at + 13);
+}
+
 int zk_backup_name_compare(const char *name, int64_t time_ms)
 {
     char stamp[STAMP_BYTES];

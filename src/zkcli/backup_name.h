@@ -25,6 +25,12 @@ const char *zk_backup_name(zk_backup_kind_t kind, int64_t time_ms, apr_pool_t *p
 /* The kind of the file NAME. */
 zk_backup_kind_t zk_backup_name_kind(const char *name);
 
+/* The time in NAME, which is not foreign, in milliseconds since 1970; 0 if it is no date. */
+int64_t zk_backup_name_time_ms(const char *name);
+
+/* The same time as "2026-12-24 03:00:00 UTC", in POOL. */
+const char *zk_backup_name_time_text(const char *name, apr_pool_t *pool);
+
 /* Compare the time in NAME, which is not foreign, with TIME_MS.  The result is like that of strcmp. */
 int zk_backup_name_compare(const char *name, int64_t time_ms);
 

@@ -6,7 +6,10 @@
 #include <apr_env.h>
 #include <apr_thread_proc.h>
 
-enum { READ_BYTES = 64 * 1024, WORDS_MAX = 10, EXEC_FAILED = 255 /* the exit code of APR's child process */ };
+#include "base/plat.h"
+#include "base/plat_child.h"
+
+enum { READ_BYTES = 64 * 1024, WORDS_MAX = 11, EXEC_FAILED = 255 /* the exit code of APR's child process */ };
 
 #define NOT_STARTED "cannot run rclone, which must be in PATH"
 
@@ -37,8 +40,8 @@ static apr_status_t start(apr_proc_t *process, const zk_rclone_call_t *call, apr
         words[count++] = "--config";
         words[count++] = call->config;
     }
-    if (call->option != NULL)
-        words[count++] = call->option;
+    for (int i = 0; i < 2 && call->options[i] != NULL; i++)
+        words[count++] = call->options[i];
     words[count++] = "--";
     words[count++] = call->paths[0];
     words[count] = call->paths[1];
@@ -79,11 +82,15 @@ static apr_status_t run(const zk_rclone_call_t *call, apr_pool_t *pool, zk_note_
 
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, NOT_STARTED);
+    plat_child_bind(&process);
     rv = zk_cli_consume_file(process.out, "rclone", call->consume, call->baton, pool, note);
     if (rv != APR_SUCCESS)
         (void)apr_proc_kill(&process, 9); /* SIGKILL, which Windows does not define */
     (void)apr_file_close(process.out);
     (void)apr_proc_wait(&process, &code, &why, APR_WAIT);
+    plat_child_release();
+    if (rv == APR_SUCCESS && plat_interrupt_seen())
+        return zk_note(note, ZK_E_CLOSED, "interrupted");
     if (rv != APR_SUCCESS || (why == APR_PROC_EXIT && code == 0))
         return rv;
     if (why == APR_PROC_EXIT && code == EXEC_FAILED)

@@ -13,13 +13,14 @@ typedef apr_status_t zk_cli_consume_fn_t(void *baton, zk_str_t bytes, zk_note_t 
 typedef struct zk_rclone_call {
     const char *config;           /* the configuration file; NULL: rclone's default */
     const char *subcommand;
-    const char *option;           /* or NULL */
+    const char *options[2];       /* each may be NULL */
     const char *paths[2];         /* the second may be NULL */
     zk_cli_consume_fn_t *consume; /* receives the standard output; NULL discards it */
     void *baton;
 } zk_rclone_call_t;
 
-/* Run the rclone in PATH and wait for it.  Its messages go to our standard error.  Fails unless it exits with 0. */
+/* Run the rclone in PATH and wait for it.  Its messages go to our standard error.  Fails unless it exits with 0.
+ * A signal that ends this process ends rclone too. */
 apr_status_t zk_rclone_run(const zk_rclone_call_t *call, apr_pool_t *scratch, zk_note_t *note);
 
 /* Pass the rest of FILE, which messages call NAME, to CONSUME.  CONSUME may be NULL. */

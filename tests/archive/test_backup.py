@@ -49,7 +49,7 @@ def test_a_backup_under_load_has_all_that_was_acknowledged(build, server, zkcli,
     said = zkcli(server, 'backup', out / 'all.gz')
     after = counter.sent
     counter.stop()
-    assert ' %d znodes at zxid 0x' % (ZNODES + 4) in said
+    assert ' %d znodes at zxid 0x' % (ZNODES + 5) in said
     run(build.tool, 'restore', out / 'all.gz', out / 'data')
     restored = Client(Server(build.server, {'dataDir': out / 'data'}).start())
     assert restored.get('/n7') == Client(server).get('/n7')

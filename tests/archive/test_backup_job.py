@@ -1,18 +1,22 @@
-"""Tests `zkcli backup-job` and `zkcli fetch-backup`, with a directory and with S3."""
+"""Tests `zkcli backup-job`, `list-backups` and `fetch-backup`, with a directory and with S3."""
 
+import gzip
+import json
 import os
 import random
 import re
 import shutil
+import signal
 import time
 from pathlib import Path
 
 import pytest
 
 from archive.mounts import tmpfs
-from archive.s3 import NEW_RCLONE, S3, SECRET
+from archive.s3 import NEW_RCLONE, S3, SECRET, allow_only
 from harness import cleanup, wire as w
 from harness.client import Client
+from harness.disk import Disk
 from harness.ensemble import Ensemble
 from harness.network import free_port
 from harness.processes import environment, kill, need, run, spawn
@@ -92,10 +96,10 @@ def zk(build, filled):
 # ---- retention
 
 @pytest.mark.parametrize('options, kept', [
-    ([], 4), (['--keep', 1], 0), (['--keep', 3], 2), (['--keep', 9], 4), (['--keep-for', '1h'], 0),
-    (['--keep-for', '25d'], 3), (['--keep', 2, '--keep-for', '15d'], 2), (['--keep', 4, '--keep-for', '15d'], 3)])
+    ([], 5), (['--keep', 1], 0), (['--keep', 3], 2), (['--keep', 9], 5), (['--keep-for', '1h'], 3),
+    (['--keep-for', '35d'], 4), (['--keep', 2, '--keep-for', '15d'], 3), (['--keep', 5, '--keep-for', '15d'], 4)])
 def test_a_backup_stays_if_either_option_keeps_it(zk, out, options, kept):
-    old = [named(days) for days in (1, 10, 20, 30)]
+    old = [named(days) for days in (1, 10, 20, 30, 40)]
     others = plant(out, [*FOREIGN, partial(0.5)])
     plant(out, [*old, partial(2), named(0.5, 'paddock-%s-empty.gz')])
     new = zk.new(*options, out)
@@ -104,11 +108,23 @@ def test_a_backup_stays_if_either_option_keeps_it(zk, out, options, kept):
 
 
 def test_backups_with_a_later_time_are_neither_counted_nor_deleted(zk, out):
-    kept = plant(out, [named(-2), named(-1), named(1)])
+    kept = plant(out, [named(-0.9), named(-0.5), named(1)])
     plant(out, [named(2)])
     said = zk.job('--keep', 2, out)
     assert 'check the clocks' in said
     assert files(out) == {NAME.search(said)[0], *kept}
+
+
+def test_a_backup_from_the_future_fails_the_job_and_is_fetched_with_a_warning(zk, out):
+    metrics = Path(cleanup.folder(), 'backup.prom')
+    future = (out / zk.new(out)).rename(out / named(-45)).name
+    kept = plant(out, [named(1), partial(2)])
+    said = zk.job('--keep', 1, '--metrics-file', metrics, out, code=1)
+    assert future + "' is more than a day in the future" in said
+    assert files(out) == {NAME.search(said)[0], future, *kept}
+    assert metrics.read_text().endswith(' 0\n')
+    fetched = zk.fetch(out, cleanup.folder() + '/copy.gz')
+    assert 'taken at %s-%s-%s ' % (future[8:12], future[12:14], future[14:16]) in fetched and 'in the future' in fetched
 
 
 def test_an_empty_tree_displaces_no_backup_and_is_not_the_newest(build, zk, server, out):
@@ -149,6 +165,35 @@ def test_the_job_skips_a_first_member_that_does_not_serve(build, server, out, re
     tried = []
     assert {Commands(build, member(1) + ',' + member(2)).new(out, before=['-timeout', 10000])} == files(out)
     assert set(tried) == {1, 2}
+
+
+@pytest.mark.parametrize('fault', ['refuses', 'hangs', 'breaks off'])
+def test_the_job_tries_the_next_member(build, ours, filled, out, fault):
+    """The good member closes connections until the job has chosen the bad one."""
+    def choose_bad(position, data):
+        chosen.append(True)
+        return None if fault == 'breaks off' and position > 1000000 else data
+
+    chosen, bad = [], Server(ours)
+    disk = Disk(bad)
+    fill(bad.start())
+    if fault != 'breaks off':
+        disk.fail({'refuses': 'open', 'hangs': 'stall'}[fault], 'snapshot.')
+    members = Relay(bad.port, choose_bad).address, Relay(filled.port, lambda _, data: data if chosen else None).address
+    said = Commands(build, ','.join(members)).job(out, before=['-timeout', 6000] * (fault == 'hangs'))
+    assert 'no backup from %s; trying %s' % members in said
+    assert {NAME.search(said)[0]} == files(out)
+
+
+def test_a_member_that_needs_long_for_its_snapshot_is_not_given_up(build, ours, out):
+    slow = Server(ours)
+    disk = Disk(slow)
+    fill(slow.start(), 10)
+    disk.fail('stall', 'snapshot.')
+    job = spawn(*Commands(build, '%s,127.0.0.1:%d' % (slow.address, free_port())).words('backup-job', out, before=['-timeout', 6000]))
+    wait_for(lambda: 'no backup from' in Path(job.log_path).read_text(), 'the request to the other member')
+    disk.repair()
+    assert job.wait() == 0 and len(files(out)) == 1
 
 
 def test_a_connection_lost_during_the_download_fails_the_job(build, filled, out):
@@ -201,6 +246,7 @@ def test_a_kill_during_the_download_leaves_no_final_name(build, filled, out):
 
 @pytest.mark.parametrize('words, why', [
     (['--keep', '0', '.'], '--keep'), (['--keep', '', '.'], '--keep'), (['--keep-for', '30', '.'], 'needs a duration'),
+    (['--keep-for', '6m', '.'], '180d for six months'),
     (['--keep-for', '0d', '.'], 'needs a duration'), ([''], 'location is empty'), (['missing'], 'missing'),
     ([':local,description=hunter2:x'], 'credentials'), (['store,pass=hunter2:x'], 'credentials'),
     (['s3://me:hunter2@127.0.0.1/x'], 'credentials')])
@@ -234,6 +280,47 @@ def test_fetch_does_not_fall_back_from_a_damaged_backup(build, zk, out):
     assert (target / 'copy.gz').read_bytes() == (out / older).read_bytes()
 
 
+@pytest.mark.parametrize('name, unpack', [('backup.gz.keep', bytes), ('plain.gz', gzip.decompress), ('plain', gzip.decompress)])
+def test_a_renamed_backup_is_recognized_by_its_content(build, zk, out, name, unpack):
+    said = zk.job(out)
+    count = re.search(r'\d+ znodes', said)[0]
+    (out / name).write_bytes(unpack((out / NAME.search(said)[0]).read_bytes()))
+    assert count in zk.fetch(out / name, out / 'copy.gz')
+    assert count in run(build.tool, 'recover', '--to', out / 'recovered', out / name).stdout
+    run(build.tool, 'restore-backup', out / name, out / 'restored')
+
+
+def assert_listed(zk, directory, *location):
+    stored = [named(2), named(1, 'paddock-%s-empty.gz'), named(-2)]
+    plant(directory, [*stored, *FOREIGN, partial(1)])
+    rows = run(*zk.words('list-backups', *location), env=zk.env).stdout.splitlines()
+    assert [row.split()[0] for row in rows] == ['name', *stored]
+    assert [row.partition(' UTC')[2].split() for row in rows[1:]] == [['3'], ['3'], ['3', 'in', 'the', 'future']]
+    lines = map(json.loads, run(*zk.words('list-backups', '--json', *location), env=zk.env).stdout.splitlines())
+    assert [(line['path'], time.strftime('%Y%m%dT%H%M%S', time.gmtime(line['time'] / 1000)), line['bytes']) for line in lines] == [
+        (f'{location[-1]}/{name}', name[8:23], 3) for name in stored]
+
+
+def test_the_list_has_the_name_time_and_size_of_each_backup(zk, out):
+    assert 'has no backup' in run(*zk.words('list-backups', out)).stderr
+    assert_listed(zk, out, out)
+    run(*zk.words('list-backups', out / 'missing'), code=1)
+
+
+@pytest.mark.parametrize('number, code', [(signal.SIGTERM, -signal.SIGTERM), (signal.SIGINT, 130)])
+def test_a_signal_ends_rclone_too(zk, out, number, code):
+    script = Path(cleanup.folder(), 'rclone')
+    script.write_text(f'#!/bin/sh\ntrap "touch {out}/ended; exit" TERM INT\nsleep 0.5; touch {out}/began\n'
+                      'for i in $(seq 1200); do sleep 0.1; done\n')
+    script.chmod(0o755)
+    zk.env['PATH'] = f'{script.parent}:{zk.env["PATH"]}'
+    job = spawn('env', '--default-signal', *zk.words('backup-job', 'store:'), env=zk.env)
+    wait_for((out / 'began').exists, 'the upload')
+    job.send_signal(number)
+    assert job.wait() == code
+    wait_for((out / 'ended').exists, 'the end of rclone')
+
+
 # ---- S3
 
 @pytest.fixture(params=['distribution', pytest.param('newest', marks=pytest.mark.long)])
@@ -256,6 +343,27 @@ def test_a_server_starts_from_the_newest_backup_in_s3(build, zk, filled, s3, out
     assert new in zk.fetch(*config, REMOTE, out / 'copy.gz')
     run(build.tool, 'recover', '--to', out / 'data', out / 'copy.gz')
     assert Client(Server(build.server, {'dataDir': out / 'data'}).start()).get('/n7') == Client(filled).get('/n7')
+
+
+def test_backups_in_s3_are_listed_and_a_renamed_one_is_fetched(zk, s3, out):
+    config = '--rclone-config', s3.config()
+    new = s3.bucket / 'zk' / zk.new(*config, REMOTE)
+    new.rename(s3.bucket / 'kept')
+    assert_listed(zk, new.parent, *config, REMOTE)
+    zk.fetch(*config, 'store:backups/kept', out / 'copy.gz')
+
+
+def test_credentials_for_one_prefix_are_enough(zk, out):
+    """rclone 1.72 to 1.74 asks whether a path without a final slash is an object."""
+    s3 = S3()
+    zk.env['PATH'] = os.path.dirname(NEW_RCLONE)
+    config = '--rclone-config', s3.config(port=allow_only(s3, 'zk/'))
+    plant(s3.bucket / 'zk', [named(1)])
+    new = zk.new('--keep', 1, *config, REMOTE)
+    assert files(s3.bucket / 'zk') == {new}
+    assert new in run(*zk.words('list-backups', *config, REMOTE), env=zk.env).stdout
+    assert new in zk.fetch(*config, REMOTE, out / 'copy.gz')
+    assert '403' in zk.job(*config, 'store:backups/other', code=1)
 
 
 @pytest.mark.parametrize('fault', ['down', 'wrong secret'])
