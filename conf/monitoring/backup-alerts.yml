@@ -22,3 +22,21 @@ groups:
         annotations:
           summary: "The CronJob {{ $labels.namespace }}/{{ $labels.cronjob }} has failed or has not run: check its Jobs and their logs"
           runbook: kubernetes.md
+      # The timer is active, by the node exporter's systemd collector, but Prometheus gets no result from that machine.
+      - alert: BackupNeverReported
+        expr: node_systemd_unit_state{name="paddock-backup.timer", state="active"} == 1
+          unless on (instance) paddock_backup_last_success_timestamp_seconds
+        for: 26h
+        labels: {severity: warning}
+        annotations:
+          summary: "The backup timer on {{ $labels.instance }} reports no result: check the job's log and its metrics file"
+          runbook: monitoring.md
+      # Machines with these labels have reported within the last week, and none does now, as after a restore onto new machines.
+      - alert: BackupReportsEnded
+        expr: count without (instance) (count_over_time(paddock_backup_last_success_timestamp_seconds[7d]))
+          unless count without (instance) (paddock_backup_last_success_timestamp_seconds)
+        for: 26h
+        labels: {severity: warning}
+        annotations:
+          summary: "No machine reports scheduled backups any more: enable the timer on the present servers"
+          runbook: monitoring.md

@@ -74,3 +74,18 @@ def test_a_cronjob_is_reported_if_it_misses_a_backup_or_never_succeeds(folder):
     cronjobs = [*cronjob('a', 'zk-paddock-backup', 3, 51), *cronjob('a', 'paddock-prod-backup'),
                 *cronjob('b', 'zk-paddock-backup', 3, 27, 51)]
     assert_firing(folder, cronjobs, {26.5: [], 27.5: [never], 30.5: [missed, never], 51: [never]})
+
+
+def test_an_active_timer_that_has_never_reported_is_reported(folder):
+    timer = 'node_systemd_unit_state{instance="%s",name="paddock-backup.timer",state="active"}'
+    machines = [series(timer % 'zk1', {0: 1}), series(timer % 'zk2', {0: 1}), series(timer % 'zk3', {0: 0})]
+    alert = '{alertname="BackupNeverReported",instance="zk1",name="paddock-backup.timer",state="active"}'
+    assert_firing(folder, [*machines, successes(TEXTFILE % 'zk2', 20, 44, 68)], {25: [], 27: [alert]})
+
+
+def test_an_ensemble_whose_machines_all_stop_reporting_is_reported(folder):
+    def until_hour_4(labels):
+        return {'series': TEXTFILE % labels, 'values': '0x%d' % (4 * SAMPLES_PER_HOUR)}
+
+    replaced = [until_hour_4('a1",ensemble="a'), until_hour_4('b1",ensemble="b'), successes(TEXTFILE % 'b2",ensemble="b', 3, 27, 51)]
+    assert_firing(folder, replaced, {29: [], 31: ['{alertname="BackupReportsEnded",ensemble="a"}']})

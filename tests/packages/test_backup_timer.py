@@ -84,7 +84,7 @@ def test_the_manual_schedules_backups_to_a_directory_and_to_s3(machine):
 
 @pytest.mark.parametrize('setting, reason', [
     ('LOCATION=', 'the location is empty'), ('LOCATION=/var/lib/paddock/default', 'Permission denied'),
-    ('CLIENT_OPTIONS=-server 127.0.0.1:1 -timeout 500', 'no connection')])
+    ('LOCATION=/var/tmp', 'must not be in /tmp'), ('CLIENT_OPTIONS=-server 127.0.0.1:1 -timeout 500', 'no connection')])
 def test_a_failed_job_leaves_a_failed_unit(machine, setting, reason):
     enable_timer(machine)
     machine.run(f'systemctl stop {TIMER}')
