@@ -141,7 +141,8 @@ def lost_disks(room):
     room.type(SETUP['Monitoring and backup'], SUPER)
     schedule_backups(room, SUPER)
     page = Page('docs/recovery.md')
-    room.run('zk1', next(each.text for each in page.mentions if 'fetch-backup' in each.text))
+    for command in 'list-backups', 'fetch-backup':
+        room.run('zk1', next(each.text for each in page.mentions if command in each.text))
     sections = sections_of(page)
     for names, heading in (['zk2'], 'The disk of one member is lost'), (ADDRESSES, 'Restore after lost disks'):
         for name in names:
