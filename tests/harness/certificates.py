@@ -101,7 +101,7 @@ class Authority:
         run('openssl', 'genpkey', '-algorithm', kind, '-pkeyopt', option, '-out', self.path(name + '.key'))
         os.chmod(self.path(name + '.key'), 0o600)
 
-    def issue(self, name, subject, hosts='', days=(-1, 90), usage='', kind='EC', crl_url='', ocsp_url=''):
+    def issue(self, name, subject, hosts='', days=(-1, 90), usage='', kind='EC', crl_url='', ocsp_url='', is_self_signed=False):
         """Writes NAME.key, NAME.crt and NAME.pem and returns the path of the last one.
 
         subject   as `openssl req -subj` reads it: /O=Example/CN=alice
@@ -109,11 +109,14 @@ class Authority:
         days      from when to when it is valid, counted from here
         usage     extended key usages: 'serverAuth', 'clientAuth'; empty: any
         crl_url, ocsp_url   where its state can be asked for
+        is_self_signed      its own key signs it; if NAME has a key already, that key stays
         """
-        self.make_key(name, kind)
+        key = self.path(name + '.key')
+        if not (is_self_signed and os.path.exists(key)):
+            self.make_key(name, kind)
         request, extensions = self.path(name + '.csr'), self.path(name + '.ext')
         run('openssl', 'req', '-new', '-utf8', '-config', self.configuration, '-subj', subject,
-            '-key', self.path(name + '.key'), '-out', request)
+            '-key', key, '-out', request)
         lines = ['basicConstraints=CA:FALSE', 'authorityKeyIdentifier=keyid']
         lines += ['subjectAltName=' + hosts] if hosts else []
         lines += ['extendedKeyUsage=' + usage] if usage else []
@@ -122,7 +125,7 @@ class Authority:
         write(extensions, '\n'.join(lines) + '\n')
         run('openssl', 'ca', '-batch', '-notext', '-preserveDN', '-config', self.configuration,
             '-extfile', extensions, '-startdate', moment(days[0]), '-enddate', moment(days[1]), '-in', request,
-            '-out', self.path(name + '.crt'))
+            '-out', self.path(name + '.crt'), *(('-selfsign', '-keyfile', key) if is_self_signed else ()))
         write(self.path(name + '.pem'), read(self.path(name + '.key')) + read(self.path(name + '.crt')))
         os.chmod(self.path(name + '.pem'), 0o600)
         os.remove(request)

@@ -1,0 +1,99 @@
+"""cases.py -- lists the cases of each outcome table. A case has a name and a plan for `Player`."""
+
+from itertools import combinations, product
+
+from outcomes.issuers import RENEWALS, SCHEMES
+from outcomes.player import FILES
+
+
+def files():
+    """Files of a running standalone server are deleted or emptied. A write and a restart follow."""
+    run = 'restart 1; await_snapshot 1; write'
+    subsets = [subset for size in range(len(FILES)) for subset in combinations(FILES, size + 1)]
+    for (directories, layout), how, subset in product({'one-dir': 'plain', 'two-dirs': 'split'}.items(), ('deleted', 'emptied'), subsets):
+        yield (f'{directories} {how} {"+".join(subset)}',
+               f'{layout}; deploy 1; {run}; {run}; damage 1 {how} {" ".join(subset)}; wait; serve; restart 1; check')
+
+
+STATES = 'current', 'older', 'first', 'other', 'empty', 'missing'
+# The servers, and how server 1 stops and returns. In the last role, only servers 1 and 3 have the last write, and 3 is down.
+ROLES = {
+    'standalone': ('1', 'write; stop 1', 'start 1'),
+    'member': ('123', 'write; stop 1', 'start 1'),
+    'deciding-member': ('123', 'stop 2; write; stop 1; stop 3', 'start 2; start 1; start 3'),
+}
+
+
+def start():
+    """A server starts with each state of dataDir and each state of dataLogDir."""
+    for (role, (servers, leave, come_back)), data, log in product(ROLES.items(), STATES, STATES):
+        other = f'deploy {servers}; restart 1; write; stop 1; keep 1 other; kill all; empty all both parent; ' * ('other' in (data, log))
+        yield (f'{role} data={data} log={log}',
+               f'split; {other}deploy {servers}; stop 1; keep 1 first; start 1; write; stop 1; keep 1 older; start 1; {leave}; '
+               f'provide 1 dataDir {data}; provide 1 dataLogDir {log}; {come_back}; check')
+
+
+def accident_plans():
+    """Yields a name, the steps until server 1 has stopped, and the accident."""
+    usual = 'plain; deploy 123; stop 1'
+    yield 'empty-disk', usual, 'empty 1 both parent'
+    yield 'lost-log-dir', 'split; deploy 123; stop 1', 'empty 1 log parent'
+    yield 'older-copy', f'{usual}; save 1; start 1; write; stop 1', 'restore 1 1'
+    yield 'lost-epochs', usual, 'delete 1 *Epoch'
+    yield 'raised-epochs', usual, 'set_epoch 1 9'
+    copy = 'save a; retire abc; restore 1 a'
+    for name, before, accident in (
+            ('ran-standalone', usual, 'list 1; start 1; visit 1 {}; stop 1; list 1 123'),
+            ('ran-as-sole-voter', usual,
+             'configure 1 standaloneEnabled false; list 1; start 1; visit 1 {}; stop 1; configure 1 standaloneEnabled; list 1 123'),
+            ('standalone-image', usual, 'list a; start a; visit a {}; stop a; ' + copy),
+            ('lower-ensemble', f'{usual}; restart 2; start 1; write; stop 1', 'list abc; start ca; visit a {}; stop a; stop c; ' + copy),
+            ('higher-ensemble', usual, 'list abc; start ca; restart a; restart a; visit a {}; stop a; stop c; ' + copy)):
+        for what in 'sessions', 'writes':
+            yield f'{name}-{what}', before, accident.format(what)
+    yield 'recovered', usual, 'save 1; recover 1 1'
+
+
+ORDERS = {
+    'while-others-serve': 'start 1',
+    'first-after-full-stop': 'stop 2; stop 3; start 1; start 3; start 2',
+    'while-leader-is-down': 'kill 3; start 1; start 3',
+    'before-rolling-restart': 'start 1; roll 2; roll 3',
+}
+
+
+def accident():
+    """A stopped follower has an accident while the others acknowledge writes, and returns."""
+    for (name, before, event), (order, steps) in product(accident_plans(), ORDERS.items()):
+        yield f'{name} {order}', f'{before}; write; {event}; {steps}; check'
+
+
+def list_changes():
+    """Yields a name, the first steps, the new list and the steps of the change. The leader restarts last."""
+    yield '1-to-3', 'plain; deploy 1', '123', ['restart 1', 'start 2', 'start 3']
+    for leader, follower in '13', '31':
+        layout, restarts = f'leader:{leader}', [f'restart {follower}', f'restart {leader}']
+        yield f'3-to-5 leader={leader}', f'{layout}; deploy 123', '12345', ['start 4', 'start 5', 'restart 2', *restarts]
+        yield f'5-to-3 leader={leader}', f'{layout}; deploy 12345; retire 45', '123', ['restart 2', *restarts, 'stop 4', 'stop 5']
+        yield f'replace-2-by-4 leader={leader}', f'{layout}; deploy 123', '134', ['stop 2', 'start 4', *restarts]
+
+
+def lists():
+    """A static server list changes, one server at a time. After one of the steps, the leader stops and starts again."""
+    for name, first, members, steps in list_changes():
+        plans = [f'{step}; retire {step[-1]}' if step.startswith('stop') else f'list {step[-1]} {members}; {step}' for step in steps]
+        for how, (done, step) in product(('stop', 'kill'), enumerate(steps, 1)):
+            yield (f'{name} {how} after-{step.replace(" ", "-")}',
+                   '; '.join([first, *plans[:done], f'failover leader {how}', *plans[done:], 'check']))
+
+
+def certificates():
+    """Quorum certificates are renewed without a restart, and the leader crashes."""
+    renewed = {'next-follower': '1', 'next-leader': '2', 'all': '123'}
+    for scheme, renewal, (who, servers) in product(SCHEMES, RENEWALS, renewed.items()):
+        yield f'{scheme} {renewal} {who}', f'plain; secure 123 {scheme}; deploy 123; reissue {servers} {renewal}; kill 3; check'
+
+
+# By the name of a table: the plans by the name of a case.
+TABLES = {table.__name__: dict(table()) for table in (files, start, accident, lists, certificates)}
+TITLES = {table.__name__: table.__doc__ for table in (files, start, accident, lists, certificates)}
