@@ -4,7 +4,7 @@
 #include "lib/zk_test.h"
 #include "store_fixture.h"
 
-extern const zk_test_suite_t suite_extra, suite_failures, suite_needed, suite_writers_file;
+extern const zk_test_suite_t suite_extra, suite_failures, suite_start_verdict, suite_needed, suite_writers_file;
 extern const zk_test_suite_t suite_aside, suite_log_part, suite_log_range, suite_datadir,
     suite_epoch_file, suite_keep, suite_golden, suite_held, suite_marker, suite_lost_logs, suite_purge,
     suite_read_ahead, suite_recover, suite_removal, suite_restore, suite_settle, suite_snappy,
@@ -35,7 +35,7 @@ int main(int argc, const char *const *argv)
         &suite_log_part,      &suite_golden,        &suite_lost_logs,     &suite_restore,
         &suite_settle,        &suite_held, &suite_marker,          &suite_log_range,     &suite_removal,
         &suite_continuity,    &suite_restored,      &suite_failures,      &suite_writers_file,
-        &suite_needed,        NULL};
+        &suite_needed,        &suite_start_verdict, NULL};
 
     if (argc == 3 && strcmp(argv[1], "--try-lock") == 0)
         return try_lock(argv[2]);
