@@ -470,8 +470,16 @@ def test_a_ttl_flag_without_a_ttl_is_refused(client):
 
 @ours_only  # a Java server counts digest mismatches from then on
 def test_the_opcode_decides_what_is_created(client):
+    """Only a container disappears with its last child. The containers come last, so the others outlast the same check."""
+    paths = {}
     for op, flags in ((w.CREATE, 4), (w.CREATE2, 4), (w.CREATE_CONTAINER, 0), (w.CREATE_CONTAINER, 2)):
-        client.do(op, w.create('/opcode-%d-%d' % (op, flags), flags=flags))
+        name = 'opcode-%d-%d' % (op, flags)
+        client.do(op, w.create('/' + name, flags=flags))
+        [path] = ['/' + child for child in client.children('/') if child.startswith(name)]
+        client.delete(client.create(path + '/child'))
+        paths[path] = op
+    wait_for(lambda: not any(client.exists(path) for path, op in paths.items() if op == w.CREATE_CONTAINER), 'the containers to go')
+    assert [op for path, op in paths.items() if client.exists(path)] == [w.CREATE, w.CREATE2]
 
 
 def assert_refused_also_in_a_multi(client, op, body):

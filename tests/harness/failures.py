@@ -23,17 +23,18 @@ TIMEOUTS = (WaitTimeout, TimeoutError, subprocess.TimeoutExpired, queue.Empty, K
 CHECKERS = {Path(options.TESTS, name) for name in (
     'harness/load.py', 'harness/trees.py', 'ensemble/counters.py', 'ensemble/history.py', 'operations/ledger.py',
     'operations/steps.py')}
-# The directories and files that are not about data or consensus. In all others, including new ones, only a timeout is retried.
+# The directories and files that are not about data, consensus or security. In all others, including new ones, only a timeout
+# is retried.
 INTERFACE_TESTS = (
     *(f'tests/{directory}/' for directory in (
-        'audit', 'bench', 'cli', 'console', 'embedding', 'incidents', 'manual', 'scripts', 'security', 'systems', 'terminal',
+        'audit', 'bench', 'cli', 'console', 'embedding', 'incidents', 'manual', 'scripts', 'systems', 'terminal',
         'testserver', 'tutorials')),
     *(f'tests/{directory}/test_{name}.py' for directory, names in {
         'admin': 'alerts commands counters http jmx_exporter monitoring prometheus shedding',
         'applications': 'bindings kazoo python_suites',
         'conformance': 'fairness limits paused_connections throttle words',
         'packages': 'archive container install_verb',
-        'windows': 'chinese downloads logins mistakes pages pause quickstart report rights secured selftest stores tutorial watchdog',
+        'windows': 'chinese downloads mistakes pages pause quickstart report selftest tutorial watchdog',
     }.items() for name in names.split()))
 
 
