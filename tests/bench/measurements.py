@@ -14,9 +14,10 @@ from dataclasses import dataclass
 from typing import Callable
 
 from bench import capacity, ensemble, fairness, loads, pauses, recovery, scale, shapes, snapshot_times, systems, testbed, threads, turns
-from harness import wire
+from harness import processes, wire
 from harness.client import Client
 from harness.disruptions import DISRUPTIONS
+from harness.waiting import wait_for
 
 ZOOKEEPERS = ("paddock", "before", *loads.JVMS)
 WITH_TLS = ("paddock", "before", "java")  # TLS requires Netty, so ZooKeeper runs only once
@@ -26,7 +27,8 @@ READS, WRITES, MIX = (["--mix", shares] for shares in ("get=1", "set=1", "get=9,
 ONE_BY_ONE = ["--conns", "1", "--window", "1"]
 FIXED_RATE = 3000
 TURNS_MIN = 5
-COMPACTED_SIZES = (400, 2000, 100000)
+COMPACTIONS = {f"{size} bytes" + " during a snapshot" * has_snapshot: (size, has_snapshot)
+               for has_snapshot in (False, True) for size in (400, 2000, 100000)}
 RECOVERIES = ("recovery: first size", "recovery: second size")
 
 
@@ -180,7 +182,15 @@ def children(count):
     return measure
 
 
-def compaction(size):
+def begin_snapshot(place, server):
+    """Starts a backup of SERVER, and returns its process once the snapshot has begun."""
+    offset = server.log_size()
+    backup = processes.spawn(place.command("zkcli"), "-server", server.address, "backup", server.home + "/backup")
+    wait_for(lambda: "Snapshotting" in server.log_since(offset) or backup.poll() is not None, "the snapshot")
+    return backup
+
+
+def compaction(size, has_snapshot):
     """Reads beside the deletion of three in four znodes of SIZE bytes, in a tree that is near its limit."""
     def measure(place, system):
         with place.start(system, {"treeMemoryLimitInMb": "256", "snapSizeLimitInKb": "-1", **NO_SNAPSHOTS}) as server:
@@ -190,7 +200,10 @@ def compaction(size):
             os.sync()
             full_kb = loads.resident_kb(server.pid)
             with place.beside(server.port, ["--mix", "get=1", "--conns", "1", "--rate", "1000"], 10) as reads:
+                backup = begin_snapshot(place, server.server) if has_snapshot else None
                 client.do_all(wire.DELETE, (wire.path_version(path) for number, path in enumerate(paths) if number % 4))
+                if backup:
+                    processes.wait_for_exit(backup)
             return {"get": {**systems.figures(reads.result), "freed_mb": (full_kb - loads.resident_kb(server.pid)) / 1024}}
     return measure
 
@@ -445,7 +458,7 @@ MEASUREMENTS = [
            is_long=True),
     *curve("children", "children", children, (10, 1000, 10000, 100000, 1000000), (10, 100000), 100000,
            is_long=True),
-    *(Measurement(f"compaction: {size} bytes", OURS, compaction(size), (), is_asked_for=True) for size in COMPACTED_SIZES),
+    *(Measurement("compaction: " + name, OURS, compaction(*case), (), is_asked_for=True) for name, case in COMPACTIONS.items()),
     Measurement("turns: connections", OURS, connections_in_turns, is_asked_for=True),
     Measurement("turns: znodes", OURS, znodes_in_turns(("get", "set"), NO_SNAPSHOTS, 6), (), True, is_asked_for=True),
     # Long enough for several snapshots of the large tree, each of which halves its rate for seconds.

@@ -5,7 +5,7 @@ import statistics
 from dataclasses import dataclass
 
 from bench import capacity, loads, recovery, scale, shapes, threads
-from bench.measurements import COMPACTED_SIZES, FLOODS, MEASUREMENTS, RECOVERIES, count_name, threads_name
+from bench.measurements import COMPACTIONS, FLOODS, MEASUREMENTS, RECOVERIES, count_name, threads_name
 from bench.systems import NAMES
 from bench.warmup import compiler_percent
 from harness.disruptions import DISRUPTIONS
@@ -85,8 +85,8 @@ SNAPSHOTS = [
     Row("p99.9 latency, without snapshots", "writes during snapshots", "without", "p999_us", time_us, True),
     Row("p99.9 latency, while snapshots are written", "writes during snapshots", "with", "p999_us", time_us, True),
 ]
-COMPACTION = [Row(f"values of {size:,} bytes: {label}", f"compaction: {size} bytes", "get", figure, text)
-              for size in COMPACTED_SIZES for label, figure, text in (
+COMPACTION = [Row(f"values of {name}: {label}", "compaction: " + name, "get", figure, text)
+              for name in COMPACTIONS for label, figure, text in (
                   ("p99 read latency", "p99_us", time_us), ("slowest read", "max_us", time_us), ("memory freed", "freed_mb", megabytes))]
 THREE_SERVERS = [
     Row("synced writes per second", "three servers, writes", "load"),
