@@ -23,23 +23,3 @@ void zk_no_leader_print(const zk_admin_facts_t *facts, zk_buffer_t *out)
                          (const char *)zk_buffer_bytes(&reason));
     zk_buffer_free(&reason);
 }
-
-bool zk_no_leader_answer(zk_fourlw_t *fourlw, const zk_admin_facts_t *facts, uint64_t client, uint32_t word,
-                         zk_str_t argument)
-{
-    zk_buffer_t line = ZK_BUFFER_INIT, out = ZK_BUFFER_INIT;
-    bool is_answered;
-
-    if (word == zk_get_u32("srvr"))
-        zk_no_leader_print(facts, &line);
-    is_answered =
-        zk_buffer_size(&line) > 0 && zk_fourlw_reply(fourlw, client, word, argument, &out) == ZK_FOURLW_ANSWERED;
-    if (is_answered) {
-        zk_buffer_append(&out, zk_buffer_bytes(&line), zk_buffer_size(&line));
-        zk_net_send(facts->net, client, zk_buffer_bytes(&out), zk_buffer_size(&out));
-        zk_net_close(facts->net, client);
-    }
-    zk_buffer_free(&line);
-    zk_buffer_free(&out);
-    return is_answered;
-}
