@@ -26,8 +26,8 @@ bool zk_owner_has_awaited_logs(const zk_store_t *store, apr_pool_t *scratch);
 /* Before STORE, which awaits its logs, installs a leader's snapshot: give up the former log directory. */
 apr_status_t zk_owner_adopt_log_dir(zk_store_t *store, apr_pool_t *scratch, zk_note_t *note);
 
-/* STORE's log directory has no logs.  Do the owner files show that its snapshots were written with another one? */
-bool zk_owner_is_other_log_dir(const zk_store_t *store, apr_pool_t *scratch);
+/* The log directory DIR has no logs.  Do the owner files show that STORE's snapshots were written with another one? */
+bool zk_owner_is_other_log_dir(const zk_store_t *store, const char *dir, apr_pool_t *scratch);
 
 /* ZK_E_CONFIG if the owner files show that the snapshots and logs in these directories have different histories,
  * unless the logs continue the newest snapshot. */

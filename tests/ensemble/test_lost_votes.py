@@ -165,13 +165,25 @@ def mount(member):
     Path(member.home, 'volume').rename(member.cfg['dataLogDir'])
 
 
-@pytest.mark.parametrize('path', ['/new-disk', None], ids=['another path', 'no dataLogDir'])
-def test_a_member_joins_after_its_log_disk_was_replaced_under_another_path(ours, path):
+def test_a_member_regains_no_vote_by_changes_of_its_log_path(ours):
+    ensemble = acknowledge_without_server_2(with_log_volumes(ours))
+    member = ensemble[1]
+    for path in None, '/mistyped', None, '/new-disk':
+        offset, member.cfg['dataLogDir'] = member.log_size(), path and member.home + path
+        if path:
+            member.launch().wait_for_log('This server has no state that counts', offset)
+            member.stop()
+        else:
+            assert 'transaction logs are missing' in member.start_refused()[1]
+    assert_election_waits_for_server_3(ensemble)
+
+
+def test_a_member_joins_after_its_log_disk_was_replaced_under_another_path(ours):
     ensemble = with_log_volumes(ours).start()
     create(ensemble[1], '/kept')
     ensemble[1].stop()
     shutil.rmtree(ensemble[1].cfg['dataLogDir'])
-    ensemble[1].cfg['dataLogDir'] = path and ensemble[1].home + path
+    ensemble[1].cfg['dataLogDir'] = ensemble[1].home + '/new-disk'
     ensemble[1].launch().wait_for_log('This server has no state that counts')
     assert '/kept' in same_tree(ensemble.settle())
 
