@@ -97,7 +97,7 @@ bool zk_command_environment(zk_command_t *command, const zk_admin_facts_t *facts
 
 bool zk_command_ruok(zk_command_t *command, const zk_admin_facts_t *facts)
 {
-    if (zk_zab_refusal(zk_replica_zab(facts->replica)) != NULL) /* in read-only mode */
+    if (zk_zab_has_lasting_refusal(zk_replica_zab(facts->replica))) /* in read-only mode */
         zk_command_fail(command, "This server refuses to follow its leader");
     return false;
 }

@@ -53,9 +53,9 @@ void zk_log_report_given_up(const zk_store_t *store, const char *path, apr_pool_
         count++;
     zk_txnlog_reader_close(reader);
     if (count > 0)
-        zk_warn("This server gives up %" PRId64 " transaction%s that the leader lacks, kept in '%s' until the "
-                "snapshot before that file is purged. This is normal after a crash. If a majority has started on older "
-                "data, see \"Disaster recovery\" in the manual", count, count == 1 ? "" : "s", path);
+        zk_warn("This server gives up %" PRId64 " transaction%s that the leader lacks, kept in '%s' until a purge "
+                "removes that file. This is normal after a crash. If a majority has started on older data, copy the "
+                "file now, and see \"Disaster recovery\" in the manual", count, count == 1 ? "" : "s", path);
 }
 
 void zk_log_copy_end(const zk_store_t *store, const char *path, int64_t offset, int64_t zxid, apr_pool_t *scratch)

@@ -8,6 +8,9 @@
  * operator's choices follow from ZK_HEALTH_CHOICES on. */
 const char *zk_zab_refusal(const zk_zab_t *zab);
 
+/* Is there a refusal that survives a restart?  Only memory tells that a candidate lacks a committed write. */
+bool zk_zab_has_lasting_refusal(const zk_zab_t *zab);
+
 #define ZK_NOT_FOLLOWED                                                                                                \
     "was elected, but too few members followed it. Run 'zkserver status' on the others. If they refuse its data, "     \
     "stop this server, so that they can elect another one"

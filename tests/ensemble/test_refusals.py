@@ -108,3 +108,17 @@ def test_a_standalone_server_and_an_empty_one_serve_without_the_third(ours, kind
     run_alone(ensemble[1], lambda client: client.create('/app'))
     create(launch(ensemble, 2, 1).settle()[2], '/app/new')
     assert '/app/new' in same_tree(launch(ensemble, 3).settle())
+
+
+def test_ruok_does_not_invite_a_restart_that_would_give_up_writes(ours):
+    """Server 1 wins by the epoch that it has begun as the only voter. Only the memory of server 2 proves what it lacks."""
+    ensemble = steps.patient([ours] * 3, cfg={'standaloneEnabled': 'false'}).start(leader=3)
+    ensemble[1].stop()
+    create(ensemble[2], '/committed')
+    ensemble[1].members = {1}
+    ensemble[1].start().stop()
+    ensemble[1].members = None
+    ensemble[3].kill()
+    ensemble[1].launch()
+    ensemble[2].wait_for_log('lacks writes that this member has seen committed')
+    assert ensemble[2].word('ruok') == 'imok'

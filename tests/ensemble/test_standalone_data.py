@@ -75,6 +75,15 @@ def test_a_server_from_a_machine_image_joins_a_larger_tree_and_keeps_its_znode_i
     assert any(b'/smoke-test' in file.read_bytes() for file in files_of(ensemble[1]).glob('*.unmerged'))
 
 
+def test_an_original_keeps_its_writes_although_its_earlier_copies_have_grown(ensemble):
+    run_alone(ensemble[1], lambda client: client.create('/app'))
+    for sid in 2, 3:
+        shutil.copytree(files_of(ensemble[1]), files_of(ensemble[sid]))
+    run_alone(ensemble[1], lambda client: client.create('/late'))
+    steps.create_many(launch(ensemble, 2, 3).settle()[2], 50)
+    assert refuses_at_start(ensemble[1])
+
+
 def test_intact_members_elect_each_other_beside_one_that_ran_standalone(ensemble):
     """Its sessions give server 1 the highest zxid, but it lacks a write."""
     create(ensemble.start(leader=3)[1], '/before')
