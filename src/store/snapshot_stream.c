@@ -9,6 +9,7 @@
 
 #include <string.h>
 
+#include <apr_fnmatch.h>
 #include <apr_lib.h>
 #include <apr_strings.h>
 #include <zlib.h>
@@ -342,7 +343,7 @@ zk_compression_t zk_snapshot_compression(apr_file_t *file, const char *path)
     apr_off_t start = 0;
     char first = 0;
 
-    if (strncmp(apr_filepath_name_get(path), "snapshot.", 9) == 0 ||
+    if (apr_fnmatch("snapshot.[0-9a-fA-F]*", apr_filepath_name_get(path), 0) == APR_SUCCESS ||
         apr_file_seek(file, APR_SET, &start) != APR_SUCCESS)
         return named;
     (void)apr_file_getc(&first, file);

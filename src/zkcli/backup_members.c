@@ -2,7 +2,9 @@
  *
  * A member sends nothing until it has written its snapshot, so a large tree looks like a hung disk.  The requests are
  * therefore hedged: after the timeout the next member is asked too, and the first one that sends bytes is used.  From
- * then on, the same time without a byte is a failure. */
+ * then on, the same time without a byte is a failure, unless no other member is left.
+ *
+ * A member whose request was cancelled is asked again.  That ends, because the member that caused it never is. */
 #include "zkcli/backup_members.h"
 
 #include <string.h>
@@ -16,18 +18,20 @@ enum { STEP_MS = 100 };
 typedef struct member_attempt {
     zk_client_t *client;
     const char *servers;            /* those that the client may use */
-    const char *member;             /* NULL until it is connected */
+    zk_host_t member;               /* once it is connected */
     zk_backup_transfer_t *transfer; /* the same */
     int64_t bytes, progress_ms;     /* when it began, or last received bytes */
     bool is_over;
+    struct member_attempt *next;
 } member_attempt_t;
 
 typedef struct member_search {
     zk_shell_t *shell;
     const char *name;
     zk_hosts_t *untried;
-    member_attempt_t *attempts; /* has room for each member */
-    int count, active;
+    member_attempt_t *attempts; /* the latest first */
+    int active;
+    const char *awaited; /* the member that was asked last, or that has begun to send */
 } member_search_t;
 
 static const char *address_of(const zk_host_t *host, apr_pool_t *pool)
@@ -37,8 +41,11 @@ static const char *address_of(const zk_host_t *host, apr_pool_t *pool)
 
 static void begin_attempt(member_search_t *search, zk_client_t *client, const char *servers)
 {
-    search->attempts[search->count++] =
-        (member_attempt_t){.client = client, .servers = servers, .progress_ms = plat_monotonic_ms()};
+    member_attempt_t *attempt = apr_palloc(search->shell->scratch, sizeof(*attempt));
+
+    *attempt = (member_attempt_t){
+        .client = client, .servers = servers, .progress_ms = plat_monotonic_ms(), .next = search->attempts};
+    search->attempts = attempt;
     search->active++;
 }
 
@@ -62,8 +69,7 @@ static void try_next(member_search_t *search)
     for (int i = 1; i < search->untried->count; i++)
         servers = apr_pstrcat(shell->scratch, servers, ",", address_of(&hosts[i], shell->scratch), NULL);
     zk_cli_end_progress(shell);
-    zk_buffer_printf(&shell->err, "warning: no backup from %s; trying %s\n", search->attempts[search->count - 1].member,
-                     servers);
+    zk_buffer_printf(&shell->err, "warning: no backup from %s; trying %s\n", search->awaited, servers);
     zk_shell_flush(shell);
     if (zk_connector_create_client(&client, &shell->connector, servers, options, shell->scratch, NULL) != APR_SUCCESS) {
         search->untried->count = 0;
@@ -85,16 +91,18 @@ static void connect_step(member_search_t *search, member_attempt_t *attempt, int
     if (zk_client_state(attempt->client) == ZK_CLIENT_CONNECTING) {
         if (plat_monotonic_ms() - attempt->progress_ms < shell->options.timeout_ms)
             return;
-        zk_buffer_printf(&shell->err, "backup-job: no connection to '%s': %s\n", attempt->servers,
-                         zk_client_last_failure(attempt->client)->text);
+        zk_buffer_printf(&shell->err, "%s: no connection to '%s': %s\n", search->active > 1 ? "warning" : "backup-job",
+                         attempt->servers, zk_client_last_failure(attempt->client)->text);
         zk_cli_fail(shell, ZK_CLI_NO_CONNECTION);
         end_attempt(search, attempt);
         untried->count = 0;
         return;
     }
-    attempt->member = address_of(zk_client_server(attempt->client), shell->scratch);
-    while (untried->count > 0 && (host = zk_hosts_find(untried, zk_client_server(attempt->client))) != NULL)
+    search->awaited = address_of(zk_client_server(attempt->client), shell->scratch);
+    while ((host = zk_hosts_find(untried, zk_client_server(attempt->client))) != NULL) {
+        attempt->member = *host;
         *host = untried->items[--untried->count];
+    }
     attempt->transfer = zk_backup_transfer_begin(shell, attempt->client, search->name, true);
     attempt->progress_ms = plat_monotonic_ms();
 }
@@ -102,6 +110,17 @@ static void connect_step(member_search_t *search, member_attempt_t *attempt, int
 static bool is_silent(const member_search_t *search, const member_attempt_t *attempt)
 {
     return plat_monotonic_ms() - attempt->progress_ms >= search->shell->options.timeout_ms;
+}
+
+static void cancel_others(member_search_t *search, const member_attempt_t *sender)
+{
+    search->awaited = address_of(&sender->member, search->shell->scratch);
+    for (member_attempt_t *other = search->attempts; other != NULL; other = other->next) {
+        if (other != sender && other->transfer != NULL)
+            search->untried->items[search->untried->count++] = other->member;
+        if (other != sender)
+            end_attempt(search, other);
+    }
 }
 
 /* True if ATTEMPT has written the backup. */
@@ -112,11 +131,10 @@ static bool transfer_step(member_search_t *search, member_attempt_t *attempt, in
     const bool continues = zk_backup_transfer_step(transfer, wait_ms);
 
     if (zk_backup_transfer_bytes(transfer) > attempt->bytes) {
+        if (attempt->bytes == 0)
+            cancel_others(search, attempt);
         attempt->bytes = zk_backup_transfer_bytes(transfer);
         attempt->progress_ms = plat_monotonic_ms();
-        for (member_attempt_t *other = search->attempts; other < search->attempts + search->count; other++)
-            if (other != attempt)
-                end_attempt(search, other);
     }
     if (!continues) {
         attempt->transfer = NULL;
@@ -124,11 +142,8 @@ static bool transfer_step(member_search_t *search, member_attempt_t *attempt, in
         search->shell->failure = ZK_CLI_OK; /* the last member decides the exit code */
         return zk_backup_transfer_finish(transfer, summary) == ZK_CLI_OK;
     }
-    if (attempt->bytes > 0 && is_silent(search, attempt)) {
-        zk_cli_end_progress(search->shell);
-        zk_buffer_printf(&search->shell->err, "backup-job: %s has stopped sending\n", attempt->member);
+    if (attempt->bytes > 0 && is_silent(search, attempt) && search->untried->count > 0)
         end_attempt(search, attempt);
-    }
     return false;
 }
 
@@ -137,7 +152,7 @@ static bool needs_next(const member_search_t *search)
 {
     const int failure = search->shell->failure;
 
-    for (const member_attempt_t *one = search->attempts; one < search->attempts + search->count; one++)
+    for (const member_attempt_t *one = search->attempts; one != NULL; one = one->next)
         if (!one->is_over && (one->transfer == NULL || one->bytes > 0 || !is_silent(search, one)))
             return false;
     return search->untried->count > 0 && failure != ZK_CLI_NO_RIGHTS && failure != ZK_CLI_LOGIN_REFUSED;
@@ -149,10 +164,9 @@ int zk_backup_from_members(zk_shell_t *shell, const char *name, zk_cli_backup_su
     bool is_written = false;
 
     ZK_ASSERT(zk_hosts_parse(&search.untried, shell->connect, shell->scratch, NULL) == APR_SUCCESS);
-    search.attempts = apr_pcalloc(shell->scratch, (size_t)search.untried->count * sizeof(*search.attempts));
     begin_attempt(&search, shell->client, shell->connect);
     while (search.active > 0 && !plat_interrupt_seen()) {
-        for (member_attempt_t *one = search.attempts; one < search.attempts + search.count && !is_written; one++) {
+        for (member_attempt_t *one = search.attempts; one != NULL && !is_written; one = one->next) {
             if (one->transfer != NULL)
                 is_written = transfer_step(&search, one, STEP_MS / search.active, summary);
             else if (!one->is_over)
@@ -161,11 +175,11 @@ int zk_backup_from_members(zk_shell_t *shell, const char *name, zk_cli_backup_su
         if (!is_written && needs_next(&search) && !plat_interrupt_seen())
             try_next(&search);
     }
-    for (int i = 0; i < search.count; i++) {
-        end_attempt(&search, &search.attempts[i]);
-        zk_client_close(search.attempts[i].client);
-        if (i > 0)
-            zk_client_destroy(search.attempts[i].client);
+    for (member_attempt_t *one = search.attempts; one != NULL; one = one->next) {
+        end_attempt(&search, one);
+        zk_client_close(one->client);
+        if (one->client != shell->client)
+            zk_client_destroy(one->client);
     }
     return is_written ? ZK_CLI_OK : ZK_CLI_FAILED;
 }

@@ -4,8 +4,8 @@
 
 #include "zkcli/backup_command.h"
 
-/* Write a verified backup to the file NAME, and fill SUMMARY.  Each member is tried at most once.  Returns the exit
- * code, and reports each failure.  Closes the session of SHELL, because an upload can take longer than its timeout. */
+/* Write a verified backup to the file NAME, and fill SUMMARY.  Returns the exit code, and reports each failure.
+ * Closes the session of SHELL, because an upload can take longer than its timeout. */
 int zk_backup_from_members(zk_shell_t *shell, const char *name, zk_cli_backup_summary_t *summary);
 
 #endif

@@ -29,15 +29,15 @@ static apr_status_t find_backup(const char **path, const zk_backup_location_t *l
     if (zk_backup_name_is_gzip(*path) || (!location->is_remote && zk_backup_location_is_file(location)))
         return APR_SUCCESS;
     rv = zk_backup_location_list(&names, location, note);
-    if (rv != APR_SUCCESS)
-        return rv;
-    for (int i = names->nelts - 1; i >= 0; i--)
+    for (int i = names->nelts - 1; rv == APR_SUCCESS && i >= 0; i--)
         if (zk_backup_name_kind(APR_ARRAY_IDX(names, i, const char *)) == ZK_BACKUP_DATA) {
             *path = zk_backup_location_path(location, APR_ARRAY_IDX(names, i, const char *));
             return APR_SUCCESS;
         }
     if (zk_backup_location_is_file(location))
         return APR_SUCCESS;
+    if (rv != APR_SUCCESS)
+        return rv;
     return zk_note(note, ZK_E_NOT_FOUND, "'%s' has no backup with data from backup-job", location->path);
 }
 

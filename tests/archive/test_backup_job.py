@@ -196,6 +196,24 @@ def test_a_member_that_needs_long_for_its_snapshot_is_not_given_up(build, ours, 
     assert job.wait() == 0 and len(files(out)) == 1
 
 
+def test_a_member_whose_request_was_cancelled_is_asked_again(build, ours, out):
+    """Both members are slow. The first one then begins to send, and breaks off."""
+    first, second = Server(ours), Server(ours)
+    disks, chosen = [Disk(first), Disk(second)], []
+    for disk, member in zip(disks, (first, second)):
+        fill(member.start())
+        disk.fail('stall', 'snapshot.')
+    members = (Relay(first.port, lambda position, data: chosen.append(1) or (data if position < 1000000 else None)).address,
+               Relay(second.port, lambda _, data: data if chosen else None).address)
+    offset = second.log_size()
+    job = spawn(*Commands(build, ','.join(members)).words('backup-job', out, before=['-timeout', 6000]))
+    second.wait_for_log('Snapshotting', offset)
+    disks[0].repair()
+    wait_for(lambda: 'was lost' in Path(job.log_path).read_text(), 'the end of the first transfer')
+    disks[1].repair()
+    assert job.wait() == 0 and len(files(out)) == 1
+
+
 def test_a_connection_lost_during_the_download_fails_the_job(build, filled, out):
     old, relay = plant(out, [named(1)]), Relay(filled.port, lambda position, data: data if position < 1000000 else None)
     assert 'was lost' in Commands(build, relay.address).job('--keep', 1, out, code=1)
