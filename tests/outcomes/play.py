@@ -38,9 +38,17 @@ def perform(name, case, old, arguments):
                     host.kill()
                     if arguments.verbose or outcome.problem == BROKEN or old not in (outcome.problem, table.NOT_PLAYED):
                         shutil.copytree(host.home, kept / host.name, symlinks=True)
+    except KeyboardInterrupt:
+        os._exit(1)  # the pool would wait for ever for a job that survives
     except Exception:
         outcome = Outcome(BROKEN, traceback.format_exc(-3))
     return case, old, outcome
+
+
+def interrupt(*unused):
+    """Lets each job remove its servers and files, which a second signal must not prevent."""
+    signal.signal(signal.SIGTERM, lambda *unused: None)
+    raise KeyboardInterrupt
 
 
 def select_cases(name, arguments):
@@ -103,7 +111,7 @@ def main(words=None):
 
 
 if __name__ == '__main__':
-    signal.signal(signal.SIGTERM, signal.default_int_handler)  # so that each job removes its servers and files
+    signal.signal(signal.SIGTERM, interrupt)
     if os.access(MEMORY, os.W_OK):
         tempfile.tempdir = MEMORY
     sys.exit(main())
