@@ -81,7 +81,7 @@ class Cluster:
                     '--root-ca-file=' + self.authority.path('ca.pem'),
                     '--controllers=statefulset-controller,root-ca-certificate-publisher-controller,'
                     'disruption-controller,cronjob-controller,job-controller,serviceaccount-controller,'
-                    'garbage-collector-controller')
+                    'garbage-collector-controller,namespace-controller')
 
     def request(self, method, path, body=None):
         """The status and the body of the answer to the administrator."""

@@ -22,7 +22,7 @@ from pathlib import Path
 
 from archive.s3 import NEW_RCLONE
 from harness import cleanup, processes
-from harness.waiting import PATIENCE, let_pass
+from harness.waiting import PATIENCE, let_pass, wait_for
 from kubernetes.cluster import API, API_NAME
 
 PAUSE = 0.5  # between two looks at the API, and between two probes of readiness
@@ -44,7 +44,7 @@ class Container:
         self.pod, self.spec = pod, spec
         self.log_path = pod.kubelet.home / ('%s.%s.log' % (pod.name, spec['name']))
         self.is_rclone = '/rclone/rclone:' in spec['image']
-        self.env = {'PATH': '/usr/local/bin:/usr/bin' if self.is_rclone else PROGRAMS}
+        self.env = {'PATH': '/usr/local/bin:/usr/bin' if self.is_rclone else PROGRAMS + ':/usr/bin'}
         for variable in spec.get('env', ()):
             self.env[variable['name']] = self._value(variable)
         self.start()
@@ -70,8 +70,17 @@ class Container:
                 '%(runAsUser)d:%(runAsGroup)d' % security, *mounts, '--',
                 '/usr/bin/env', '-i', *('%s=%s' % item for item in self.env.items()), *command]
 
+    def enter(self, command):
+        """The words that run COMMAND in the namespaces of the running container, whose process has the pid 1 there."""
+        security = self.pod.spec['securityContext']
+        first, = wait_for(self._children, 'the process of the container')
+        return ['nsenter', '--target', first, '--mount', '--pid', '--net', '--root', '--wd',
+                '--setuid', security['runAsUser'], '--setgid', security['runAsGroup'],
+                '/usr/bin/env', '-i', *('%s=%s' % item for item in self.env.items()), *command]
+
     def start(self):
         self.process = processes.spawn(*self.wrap(self.spec['command']), log=self.log_path)
+        os.chown(self.log_path, self.pod.spec['securityContext']['runAsUser'], -1)  # as runc does with its pipes
         self.has_started, self.is_ready = 'startupProbe' not in self.spec, False
         self.failures = {'livenessProbe': 0, 'readinessProbe': 0}
         self.next_liveness = 0
@@ -105,9 +114,12 @@ class Container:
             if self._has_failed('livenessProbe'):
                 processes.kill(self.process)
 
+    def _children(self):
+        return processes.run('ps', '-o', 'pid=', '--ppid', self.process.pid, code=None).stdout.split()
+
     def _signal(self, number):
         """To the first process of the namespace; `unshare` ends after it."""
-        for child in processes.run('ps', '-o', 'pid=', '--ppid', self.process.pid, code=None).stdout.split():
+        for child in self._children():
             with contextlib.suppress(ProcessLookupError):
                 os.kill(int(child), number)
 
@@ -116,14 +128,24 @@ class Container:
             self._signal(signal.SIGKILL)
         processes.kill(self.process)
 
+    def _run_hook(self, command):
+        """As with a real kubelet, the hook's own output is discarded, and only the container's exit interrupts it."""
+        offset = self.log_path.stat().st_size
+        hook = processes.spawn(*self.enter(command), log=self.log_path.with_suffix('.discarded'))
+        while hook.poll() is None:
+            if self.pod.is_lost:
+                self.kill()
+            let_pass(PAUSE / 5)
+        output = self.log_path.read_bytes()[offset:].decode(errors='replace')
+        self.pod.kubelet.hooks.append((self.pod.name, output))
+        if processes.kill(hook) not in (0, -signal.SIGKILL):
+            self.pod.report('preStop has failed: ' + output)
+
     def stop(self):
         seconds = self.pod.spec['terminationGracePeriodSeconds']
         hook = self.spec.get('lifecycle', {}).get('preStop')
-        if hook is not None:
-            done = processes.run(*self.wrap(hook['exec']['command']), code=None, merged=True, seconds=seconds)
-            self.pod.kubelet.hooks.append((self.pod.name, done.stdout))
-            if done.returncode != 0:
-                self.pod.report('preStop has failed: ' + done.stdout)
+        if hook is not None and self.process.poll() is None:
+            self._run_hook(hook['exec']['command'])
         self._signal(signal.SIGTERM)
         if self.process.wait(seconds) != 0:
             self.pod.report('%s has stopped with %d' % (self.spec['name'], self.process.returncode))
@@ -157,7 +179,8 @@ class Pod(threading.Thread):
             return self.files_of('secrets', source['secret']['secretName'])
         if 'serviceAccountToken' in source:
             path = '%s/serviceaccounts/%s/token' % (self.kubelet.path, self.spec['serviceAccountName'])
-            answer = self.cluster.ask('POST', path, {'spec': {'expirationSeconds': 86400}})
+            owner = {'kind': 'Pod', 'name': self.name, 'uid': self.metadata['uid']}  # the token is revoked with the pod
+            answer = self.cluster.ask('POST', path, {'spec': {'expirationSeconds': 86400, 'boundObjectRef': owner}})
             return {source['serviceAccountToken']['path']: answer['status']['token'].encode()}
         return {}
 
@@ -281,7 +304,7 @@ class Kubelet(threading.Thread):
     jobs     the same for the pods of Jobs
     held     names of pods that are not started
     faults   containers that have ended by themselves, and hooks that have failed
-    hooks    (pod, output) of each preStop
+    hooks    (pod, what its log has gained) for each preStop
     bundle   the Path of the CA bundle in rclone's image
     """
 

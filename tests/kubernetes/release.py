@@ -135,7 +135,7 @@ class Release:
         self.until(lambda: not self.cluster.ask('GET', self.kubelet.path + '/pods')['items'], 'the deletion of all pods')
 
     def take_hooks(self):
-        """The output of each preStop since the last call, by ordinal."""
+        """What each pod has logged during its preStop since the last call, by ordinal."""
         hooks, self.kubelet.hooks = self.kubelet.hooks, []
         return {int(name.rpartition('-')[2]): output for name, output in hooks}
 

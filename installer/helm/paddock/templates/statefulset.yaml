@@ -64,7 +64,9 @@ spec:
           lifecycle:
             preStop:
               exec:
-                command: [zkserver, pod, stop, /data/conf/zoo.cfg]
+                # The kubelet discards a hook's output, so it goes to the server's log. With `command`, the hook also
+                # runs if that log cannot be opened.
+                command: [sh, -c, 'command exec >>/proc/1/fd/1 2>&1; exec zkserver pod stop /data/conf/zoo.cfg']
           resources: {{- toYaml .Values.resources | nindent 12 }}
         - name: watch
           command: [zkserver, pod, watch, /data/conf/zoo.cfg]

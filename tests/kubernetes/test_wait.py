@@ -1,0 +1,92 @@
+"""Tests when a terminating pod waits for the quorum's sake, what it logs, and what ends the wait."""
+
+import shlex
+
+import pytest
+
+from harness.processes import run
+from harness.server import role_at
+from harness.waiting import PATIENCE, wait_for
+from kubernetes.cluster import API_NAME, Cluster
+from kubernetes.release import SET, Release
+from manual.pages import Page
+
+pytestmark = [pytest.mark.long, pytest.mark.root, pytest.mark.timeout(3600)]
+WAITS = 'this pod waits until the quorum no longer needs server 3'
+LAST = SET + '-2'
+
+
+@pytest.fixture(scope='module')
+def cluster():
+    return Cluster(pods=3)
+
+
+@pytest.fixture
+def release(cluster, build, monkeypatch):
+    release = Release(cluster, build, monkeypatch)
+    release.helm('install')
+    release.settle(3)
+    return release
+
+
+def break_pod_0(release):
+    release.hold(0)
+    release.lose(0)
+
+
+def await_next_wait(release, pod):
+    """Returns when the hook of pod 2 has decided once more to wait."""
+    count = release.log(2).count(WAITS)
+    release.until(lambda: not pod.is_alive() or release.log(2).count(WAITS) > count, 'the next check of the hook')
+    assert role_at(2181, pod.address)
+
+
+def start_waiting(release):
+    pod = release[2]
+    break_pod_0(release)
+    release.kubectl('delete', 'pod', LAST, '--wait=false')
+    await_next_wait(release, pod)
+    return pod
+
+
+def test_deleting_the_namespace_stops_all_pods(release):
+    release.hold(0, 1, 2)
+    release.lose(0)  # so that the other two cannot pass their checks at the same time
+    release.kubectl('delete', 'namespace', release.namespace, '--wait=false')
+    release.until(lambda: not release.kubelet.pods, 'the end of all pods')
+    assert any('Kubernetes does not replace them' in output for output in release.take_hooks().values())
+
+
+def test_the_log_explains_the_wait_and_the_override_of_the_manual_ends_it(release):
+    pod = start_waiting(release)
+    show_log, override = Page('docs/kubernetes.md').block('kubectl logs ' + LAST).splitlines()
+    log = release.shell()[1](show_log)
+    assert 'not ok to stop server 3: server 1 ' in log
+    assert override.replace('exec', 'exec -n ' + release.namespace) + '\n' in log
+    words = shlex.split(override)
+    assert words[:4] == ['kubectl', 'exec', LAST, '--']  # the simulated kubelet does not serve exec
+    run(*pod.containers[0].enter(words[4:]), code=None)
+    release.until(lambda: not pod.is_alive(), 'the end of the pod')
+
+
+def test_a_pod_that_is_deleted_by_force_stops_waiting(release):
+    pod = start_waiting(release)
+    release.hold(0, 2)
+    release.kubectl('delete', 'pod', LAST, '--force', '--grace-period=0', '--wait=false')
+    release.wait_for_log(2, 'this pod has lost its access to the API')
+    wait_for(lambda: not pod.is_alive(), 'the end of the pod', 5 * PATIENCE)  # its hook fails, so not `until`
+
+
+def test_an_update_keeps_the_quorum_while_a_broken_pod_is_rejected_or_the_api_is_unreachable(release):
+    load, pod = release.load(), release[2]
+    break_pod_0(release)
+    release.helm('upgrade', '--reuse-values', '--set', 'podSecurityContext.runAsNonRoot=false')
+    release.until(lambda: pod.is_deleted, 'the start of the update')
+    release.kubectl('delete', 'pod', SET + '-0')  # Pod Security rejects its successor
+    release.until(lambda: release.cluster.ask('GET', release.path)['status']['replicas'] == 2, 'a missing pod')
+    await_next_wait(release, pod)
+
+    release.kubelet.unpublish(API_NAME.partition('.')[0])
+    release.wait_for_log(2, 'the API of Kubernetes cannot be asked')
+    await_next_wait(release, pod)
+    release.check(load)
