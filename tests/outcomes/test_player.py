@@ -8,7 +8,7 @@ import pytest
 from harness import options
 from harness.processes import environment, run, spawn
 from operations.outcomes import DIVERGES, EXITS, LOSES, NO_LEADER, STAYS_OUT, TWO_LEADERS, WELL
-from outcomes import clock, compare, table
+from outcomes import advance, clock, compare, table
 from outcomes.cases import TABLES
 from outcomes.player import Player
 
@@ -82,3 +82,12 @@ def test_columns_are_compared_where_both_are_played(tmp_path):
     assert list(compare.report('present', 'release', tmp_path)) == [
         f'worse: files: {cases[0]}: {LOSES}, instead of: {EXITS}', f'better: files: {cases[1]}: {STAYS_OUT}, instead of: {NO_LEADER}',
         f'3 of {sum(map(len, TABLES.values()))} cases have both cells: 1 worse, 1 better']
+
+
+def test_a_release_moves_the_present_column_and_clears_the_reasons(tmp_path):
+    rows = table.read('lists', tmp_path)
+    case = next(iter(rows))
+    rows[case].update(zookeeper=LOSES, release=WELL, present=EXITS, reason='it protects the last copy')
+    table.path_of('lists', tmp_path).write_text(table.text_of('lists', rows))
+    advance.advance(tmp_path)
+    assert table.read('lists', tmp_path)[case] == {'zookeeper': LOSES, 'release': EXITS, 'present': EXITS, 'reason': ''}

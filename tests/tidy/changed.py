@@ -16,6 +16,7 @@ import covered
 BY_PREFIX = {
     ("src/", "unix/plat_", "tests/unit/", "tests/lib/"): ["unit"],
     ("src/zab/", "src/replica/", "src/membership/", "tests/sim/"): ["sim", "mutants"],
+    ("src/store/", "src/zab/", "src/peer/", "src/tls/"): ["other run unix/test.sh outcomes"],
     ("src/console/page/",): ["pytest tests/console"],
     ("docs/", "README"): ["pytest tests/manual"],
     ("unix/scripts/", "conf/"): ["pytest tests/scripts"],

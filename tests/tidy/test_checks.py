@@ -27,7 +27,7 @@ def checkout(folder):
 def test_an_edit_selects_the_process_tests_of_its_file(checkout):
     (checkout / 'src/store/standalone_run.c').write_text('')
     lines = run('/usr/bin/python3', HERE / 'changed.py', checkout).stdout.splitlines()
-    assert lines == ['pytest tests/ensemble/test_standalone_data.py', 'unit']
+    assert lines == ['other run unix/test.sh outcomes', 'pytest tests/ensemble/test_standalone_data.py', 'unit']
 
 
 def test_a_suite_that_nothing_runs_is_reported(checkout, monkeypatch):
