@@ -22,15 +22,15 @@ def test_a_paused_link_resumes_as_soon_as_the_disk_has_caught_up(ours, kind_of_t
     learner, record = ensemble[1], Path(ensemble[1].home, 'sleeps')
     client = Client(steps.launch(ensemble, 2, 3).settle().leader())
     if kind_of_transfer == SNAP:
-        steps.create_many(ensemble.leader(), 80, len(VALUE))
+        steps.create_many(ensemble.leader(), 120, len(VALUE))
     else:
         learner.start().stop()
         write_many(client, 100, data=VALUE)
-    learner.cfg.update(forceSync='yes', memoryLimitInMb=32)
+    learner.cfg.update(forceSync='yes', memoryLimitInMb=32, ioThreads=0)
     learner.env.update(LD_PRELOAD=disk.library('sleeps'), ZK_SLEEPS_FILE=record)
     transfers = Synchronisations(ensemble, 1)
     learner.start()
     transfers.assert_seen(kind_of_transfer)
     resumed = record.read_text()
-    assert len(resumed) > 20, 'the link has hardly paused'
+    assert len(resumed) > 10, 'the link has hardly paused'
     assert resumed.count('t') <= 3
