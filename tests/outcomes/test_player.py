@@ -24,7 +24,7 @@ from outcomes.player import Player
 def test_the_player_finds_the_worst_outcome(build, plan, problem):
     class Hurried(Player):
         def hurry(self):
-            self.timeout, self.limits = 0, self.limits._replace(election=1)
+            self.timeout, self.limits = 1, self.limits._replace(election=1)
 
     assert Hurried('plain; ' + plan, build, False).play().problem == problem
 
