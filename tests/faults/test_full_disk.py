@@ -119,9 +119,11 @@ def test_deleting_the_logs_frees_the_space_for_the_repair(ours):
         (disk / 'filler').write_bytes(bytes(shutil.disk_usage(disk).free - 2000000))
         for log in logs(server):
             log.unlink()
-    client.create('/after')
+    # The first attempt at the repair can come before the space is free, and writes are then rejected until the next one.
+    wait_for(lambda: Client(server).set('/n0', b'after'), 'a write to succeed', ignore=ConnectionError)
     server.kill()
-    assert len(Client(server.start()).children('/')) == 10
+    client = Client(server.start())
+    assert (client.get('/n0'), len(client.children('/'))) == (b'after', 9)
 
 
 def test_superseded_files_are_removed_instead_of_a_warning(ours):
