@@ -246,8 +246,11 @@ static int finish(transfer_t *transfer, zk_cli_backup_summary_t *summary)
 zk_backup_transfer_t *zk_backup_transfer_begin(zk_shell_t *shell, zk_client_t *client, const char *name, bool syncs)
 {
     const zk_sync_request_t root = {zk_str("/")};
-    const zk_client_request_t sync = {
-        .opcode = ZK_OP_SYNC, .desc = &zk_record_sync_request, .record = &root, .raw = ZK_STR_NULL};
+    const zk_client_request_t sync = {.opcode = ZK_OP_SYNC,
+                                      .desc = &zk_record_sync_request,
+                                      .record = &root,
+                                      .raw = ZK_STR_NULL,
+                                      .watch = ZK_WATCH_NONE};
     transfer_t *transfer = zk_calloc(1, sizeof(*transfer));
 
     *transfer = (transfer_t){.shell = shell, .client = client, .name = name, .arena = zk_arena_create()};

@@ -196,6 +196,7 @@ def test_a_member_that_needs_long_for_its_snapshot_is_not_given_up(build, ours, 
     assert job.wait() == 0 and len(files(out)) == 1
 
 
+@pytest.mark.builds('native', 'address')
 def test_a_member_whose_request_was_cancelled_is_asked_again(build, ours, out):
     """Both members are slow. The first one then begins to send, and breaks off."""
     first, second = Server(ours), Server(ours)
