@@ -106,7 +106,7 @@ def list_marks(items, path):
 def pytest_collection_modifyitems(config, items):
     wanted, others = [], []
     for item in items:
-        if not any(item.get_closest_marker(name) for name in (*options.BUILDS, 'packages')):
+        if not any(item.get_closest_marker(name) for name in (*options.BUILDS, 'packages', 'machine')):
             item.add_marker('native')
         if 'java' in item.fixturenames:
             item.add_marker('java')

@@ -190,6 +190,16 @@ class Load:
                 assert writer.sessions_lost == 0, writer.base
                 assert tree.get(writer.base + '-session'), 'the ephemeral of %s is gone' % writer.base
 
+    def check_server(self, address, sessions_kept=False, **options):
+        """As `check`, with the tree that a kazoo client with OPTIONS reads at ADDRESS."""
+        client = kazoo_client.connect(address, **options)
+        client.sync('/')
+        paths = [TOP + '/' + name for name in client.get_children(TOP)]
+        paths += [path + '/' + name for path in paths for name in client.get_children(path)]
+        responses = {path: client.get_async(path) for path in paths}
+        self.check({path: (response.get(), None) for path, response in responses.items()}, sessions_kept)
+        kazoo_client.disconnect(client)
+
     def describe(self):
         return '%d answered, %d open, longest gap %.1f s, %d sessions lost' % (
             self.done(), sum(len(x.possible) for x in self.writers),

@@ -61,14 +61,28 @@ def use_reference():
         warnings.warn("comparing with Debian's ZooKeeper instead of %s: %s" % (REFERENCE, reason))
 
 
+def _unpack(commit, folder):
+    if run('git', 'archive', '-o', folder / 'source.tar', commit, cwd=options.ROOT, code=None).returncode:
+        raise SkipTest('this is no clone with the commit ' + commit)
+    run('tar', '-xf', 'source.tar', cwd=folder)
+
+
+def paddock_image(commit):
+    """The source directory of an earlier Paddock release, and the file of its image."""
+    folder = Path(options.ROOT, 'build-test', 'image-' + commit)
+    with once.is_missing(folder) as is_missing, network.of_the_machine():
+        if is_missing:
+            _unpack(commit, folder)
+            run('installer/container/build.sh', cwd=folder, env={**os.environ, 'CFLAGS': '-O1'}, seconds=900)
+    return folder, next(folder.glob('build-image/paddock-*-image-*.tar'))
+
+
 def paddock_server(commit):
     """The server of an earlier Paddock release, built from the history of this clone."""
     folder = Path(options.ROOT, 'build-test', 'release-' + commit)
     with once.is_missing(folder) as is_missing:
         if is_missing:
-            if run('git', 'archive', '-o', folder / 'source.tar', commit, cwd=options.ROOT, code=None).returncode:
-                raise SkipTest('this is no clone with the commit ' + commit)
-            run('tar', '-xf', 'source.tar', cwd=folder)
+            _unpack(commit, folder)
             run('cmake', '-G', 'Ninja', '-B', 'build', '-DCMAKE_BUILD_TYPE=None', '-DZK_TESTS=OFF', cwd=folder)
             run('cmake', '--build', 'build', '--target', 'zkserver', cwd=folder, seconds=900)
     return str(folder / 'build/bin/zkserver')

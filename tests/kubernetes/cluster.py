@@ -18,6 +18,7 @@ from harness.waiting import PATIENCE, wait_for
 CHART = options.ROOT + '/installer/helm/paddock'
 API = address(HUB)
 API_NAME = 'kubernetes.default.svc'
+SERVICES = '10.79.0.0/24'
 TOKEN = 'administrator'
 START_SECONDS = 5 * PATIENCE
 
@@ -34,19 +35,18 @@ def find_helm():
     return helm
 
 
-class Cluster:
-    """For the rest of the scope this thread is in the hub of `hosts`, which has room for PODS at a time."""
+class ControlPlane:
+    """etcd, the API server and the controllers, with more options for the last two. This thread must have the address API."""
 
-    def __init__(self, pods):
+    def __init__(self, server_options, controller_options):
         self.programs = find_programs()
-        self.hosts = Hosts(pods)
         self.home = Path(cleanup.folder())
         self.env = {'PATH': '%s:/usr/bin:/bin' % self.programs, 'HOME': str(self.home), 'GOGC': '400',
                     'KUBECONFIG': str(self.home / 'kubeconfig')}
         self.authority = certificates.Authority(self.home / 'authority')
         self.tls = ssl.create_default_context(cafile=self.authority.path('ca.pem'))
         self._write_kubeconfig()
-        self._start()
+        self._start(server_options, controller_options)
 
     def _write_kubeconfig(self):
         (self.home / 'tokens').write_text('%s,administrator,1,system:masters\n' % TOKEN)
@@ -61,8 +61,8 @@ class Cluster:
     def _spawn(self, name, *words):
         return spawn(self.programs / name, *words, env=self.env, cwd=self.home)
 
-    def _start(self):
-        self.authority.issue('api', '/CN=api', 'DNS:%s,IP:%s' % (API_NAME, API))
+    def _start(self, server_options, controller_options):
+        self.authority.issue('api', '/CN=api', 'DNS:%s,IP:%s,IP:%s' % (API_NAME, API, SERVICES.replace('0/24', '1')))
         key, certificate = self.authority.path('api.key'), self.authority.path('api.crt')
         etcd = 'http://127.0.0.1:2379'
         self._spawn('etcd', '--data-dir=etcd', '--listen-client-urls=' + etcd, '--advertise-client-urls=' + etcd,
@@ -70,18 +70,14 @@ class Cluster:
         server = self._spawn(
             'kube-apiserver', '--etcd-servers=' + etcd, '--bind-address=' + API, '--advertise-address=' + API,
             '--secure-port=443', '--tls-cert-file=' + certificate, '--tls-private-key-file=' + key,
-            '--token-auth-file=tokens', '--authorization-mode=RBAC', '--service-cluster-ip-range=10.79.0.0/24',
+            '--token-auth-file=tokens', '--authorization-mode=RBAC', '--service-cluster-ip-range=' + SERVICES,
             '--service-account-issuer=https://' + API_NAME, '--service-account-key-file=' + certificate,
-            '--service-account-signing-key-file=' + key, '--enable-priority-and-fairness=false', '--watch-cache=false',
-            '--disable-admission-plugins=StorageObjectInUseProtection')
+            '--service-account-signing-key-file=' + key, '--enable-priority-and-fairness=false', *server_options)
         wait_for(lambda: server.poll() is not None or self.request('GET', '/readyz')[0] == 200, 'the API server',
                  START_SECONDS, ignore=OSError)
         assert server.poll() is None
         self._spawn('kube-controller-manager', '--kubeconfig=kubeconfig', '--secure-port=0', '--leader-elect=false',
-                    '--root-ca-file=' + self.authority.path('ca.pem'),
-                    '--controllers=statefulset-controller,root-ca-certificate-publisher-controller,'
-                    'disruption-controller,cronjob-controller,job-controller,serviceaccount-controller,'
-                    'garbage-collector-controller,namespace-controller')
+                    '--root-ca-file=' + self.authority.path('ca.pem'), *controller_options)
 
     def request(self, method, path, body=None):
         """The status and the body of the answer to the administrator."""
@@ -106,3 +102,14 @@ class Cluster:
     def run(self, program, *words, **arguments):
         """helm or kubectl."""
         return run(self.programs / program, *words, env=self.env, seconds=START_SECONDS, **arguments)
+
+
+class Cluster(ControlPlane):
+    """For the rest of the scope this thread is in the hub of `hosts`, which has room for PODS at a time."""
+
+    def __init__(self, pods):
+        self.hosts = Hosts(pods)
+        super().__init__(['--watch-cache=false', '--disable-admission-plugins=StorageObjectInUseProtection'],
+                         ['--controllers=statefulset-controller,root-ca-certificate-publisher-controller,'
+                          'disruption-controller,cronjob-controller,job-controller,serviceaccount-controller,'
+                          'garbage-collector-controller,namespace-controller'])

@@ -14,7 +14,7 @@ import ssl
 import threading
 from pathlib import Path
 
-from harness import certificates, cleanup, kazoo_client
+from harness import certificates, cleanup
 from harness.load import Load
 from harness.processes import run
 from harness.waiting import PATIENCE, wait_for, wait_for_value
@@ -152,12 +152,7 @@ class Release:
         load.wait_for_progress(4)
         load.stop()
         for pod in self.kubelet.pods.values():
-            client = kazoo_client.connect('%s:%d' % (pod.address, port), **options)
-            client.sync('/')
-            paths = ['/load/' + name for name in client.get_children('/load')]
-            paths += [path + '/' + name for path in paths for name in client.get_children(path)]
-            answers = {path: client.get_async(path) for path in paths}
-            load.check({path: (answer.get(), None) for path, answer in answers.items()}, sessions_kept=True)
+            load.check_server('%s:%d' % (pod.address, port), sessions_kept=True, **options)
         print(load.describe())
         assert self.kubelet.faults == []
 
