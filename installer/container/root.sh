@@ -34,11 +34,11 @@ take() { # PATH TARGET
 # BusyBox's nc lacks -z and -q, and its timeout leaves a zombie to the first process at each call.
 add_tools() {
     local name
-    "$here/../archive/sysroot.sh" "$debian" "$packages" bash busybox coreutils dash libbsd0 libc6 libmd0 libtinfo6 \
-        ncurses-base netcat-openbsd tzdata >&2
+    "$here/../archive/sysroot.sh" "$debian" "$packages" bash busybox coreutils dash libbsd0 libc-bin libc6 libmd0 \
+        libtinfo6 ncurses-base netcat-openbsd tzdata >&2
     mkdir -p "$root"/usr/{bin,lib}
     ln -s usr/bin usr/lib "$root"
-    for name in bash busybox dash timeout; do take "bin/$name" "usr/bin/$name"; done
+    for name in bash busybox dash getent timeout; do take "bin/$name" "usr/bin/$name"; done
     take bin/nc.openbsd usr/bin/nc
     take "lib/$triple/${loader#*/}" "$loader"
     for name in libbsd.so.0 libc.so.6 libmd.so.0 libresolv.so.2 libtinfo.so.6; do
@@ -70,6 +70,16 @@ add_programs() {
     for name in 3.8.{0..6} 3.9.{0..5}; do ln -s opt/paddock "$root/apache-zookeeper-$name-bin"; done
 }
 
+# Each directory in adapters has the files that one deployment tool calls, at their paths in the image.
+add_adapters() {
+    local adapter file
+    for adapter in "$here"/adapters/*/; do
+        while IFS= read -r file; do
+            install -D "$adapter$file" "$root/$file"
+        done < <(find "$adapter" -type f -printf '%P\n')
+    done
+}
+
 # A new volume gets the mode of its folder in the image, and must suit any user.
 add_system() {
     mkdir -p "$root"/{dev,etc,proc,root,sys}
@@ -83,4 +93,5 @@ add_system() {
 
 add_tools
 add_programs
+add_adapters
 add_system
