@@ -30,7 +30,7 @@ static void add_files(apr_array_header_t *files, const zk_data_file_t *found, si
     size_t i;
 
     for (i = 0; i < count; i++) {
-        zk_history_file_t file = {found[i].path, found[i].zxid, INT64_MAX, found[i].bytes, beside};
+        zk_history_file_t file = {found[i].path, found[i].zxid, INT64_MAX, found[i].bytes, beside, NULL};
 
         if (i > 0 && found[i].zxid == found[i - 1].zxid)
             continue;

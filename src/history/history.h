@@ -18,6 +18,7 @@
 #include "base/status.h"
 #include "store/continuity.h"
 #include "store/log_marks.h"
+#include "store/snapshot_read.h"
 
 /* The length of a record is limited only by the file: a server with a larger jute.maxbuffer may
  * have written it. */
@@ -31,6 +32,8 @@ typedef struct zk_history_file {
     int64_t next_zxid; /* the same of the next file in its folder; INT64_MAX for the last one */
     int64_t bytes;     /* on the disk */
     const zk_snapshot_list_t *beside; /* the snapshots in its folder; the same for all files there */
+    /* Reads this snapshot; NULL for zk_snapshot_read. */
+    apr_status_t (*reader)(const char *, int64_t, const zk_store_sink_t *, zk_snapshot_info_t *, apr_pool_t *, zk_note_t *);
 } zk_history_file_t;
 
 /* Called now and then while files are read: DONE of TOTAL bytes of logs, up to a record of TIME_MS;

@@ -139,7 +139,8 @@ apr_status_t zk_past_load(zk_past_t **past, const zk_history_t *history,
 
     *past = NULL;
     made->settled = made->zxid = snapshot->zxid;
-    rv = zk_snapshot_read(snapshot->path, ZK_HISTORY_RECORD_BYTES_MAX, &sink, &info, pool, note);
+    rv = (snapshot->reader != NULL ? snapshot->reader : zk_snapshot_read)(snapshot->path, ZK_HISTORY_RECORD_BYTES_MAX,
+                                                                          &sink, &info, pool, note);
     if (rv == APR_SUCCESS && !info.has_digest)
         made->tail = info.has_last_zxid ? ZK_SNAPSHOT_TAIL_ZXID : ZK_SNAPSHOT_TAIL_NONE;
     if (rv == APR_SUCCESS && info.digest_zxid > made->settled)

@@ -301,7 +301,7 @@ static apr_status_t check_mark(const char *path, apr_pool_t *scratch)
         return rv;
     rv = apr_file_info_get(&info, APR_FINFO_SIZE, file);
     if (rv == APR_SUCCESS) {
-        switch (zk_snapshot_compression(file, path)) {
+        switch (zk_data_name_compression(path)) {
         case ZK_COMPRESSION_GZIP:
             rv = expect_bytes(file, 0, gzip, sizeof(gzip));
             break;

@@ -9,8 +9,6 @@
 
 #include <string.h>
 
-#include <apr_fnmatch.h>
-#include <apr_lib.h>
 #include <apr_strings.h>
 #include <zlib.h>
 
@@ -331,26 +329,6 @@ static apr_status_t start_stream(zk_snapshot_stream_t **out, zk_snapshot_stream_
     return rv;
 }
 
-zk_compression_t zk_snapshot_compression_by_byte(uint8_t first, zk_compression_t otherwise)
-{
-    return first == 0x1f ? ZK_COMPRESSION_GZIP : first == 0x82 ? ZK_COMPRESSION_SNAPPY
-                                               : first == 'Z'  ? ZK_COMPRESSION_NONE : otherwise;
-}
-
-zk_compression_t zk_snapshot_compression(apr_file_t *file, const char *path)
-{
-    const zk_compression_t named = zk_data_name_compression(path);
-    apr_off_t start = 0;
-    char first = 0;
-
-    if (apr_fnmatch("snapshot.[0-9a-fA-F]*", apr_filepath_name_get(path), 0) == APR_SUCCESS ||
-        apr_file_seek(file, APR_SET, &start) != APR_SUCCESS)
-        return named;
-    (void)apr_file_getc(&first, file);
-    (void)apr_file_seek(file, APR_SET, &start);
-    return zk_snapshot_compression_by_byte((uint8_t)first, named);
-}
-
 static apr_status_t open_file(zk_snapshot_stream_t **stream, const char *path, bool read_ahead,
                               apr_pool_t *pool, zk_note_t *note)
 {
@@ -360,11 +338,11 @@ static apr_status_t open_file(zk_snapshot_stream_t **stream, const char *path, b
 
     *stream = NULL;
     made->path = apr_pstrdup(pool, path);
+    made->compression = zk_data_name_compression(path);
     made->registration = zk_file_readers_add(path, ZK_FILE_USE_LONG_READ, pool);
     rv = zk_file_open(&made->file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, pool);
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot open snapshot '%s'", path);
-    made->compression = zk_snapshot_compression(made->file, path);
     if (read_ahead && apr_file_info_get(&info, APR_FINFO_SIZE, made->file) == APR_SUCCESS)
         made->ahead = zk_read_ahead_begin(path, 0, info.size);
     return start_stream(stream, made, pool, note);

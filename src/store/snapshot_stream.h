@@ -70,11 +70,4 @@ apr_status_t zk_snapshot_pack_finish(zk_snapshot_pack_t *pack, zk_note_t *note);
 /* Bytes written to the file so far. */
 int64_t zk_snapshot_pack_bytes(const zk_snapshot_pack_t *pack);
 
-/* The compression of a snapshot whose content begins with FIRST; OTHERWISE if no snapshot begins so. */
-zk_compression_t zk_snapshot_compression_by_byte(uint8_t first, zk_compression_t otherwise);
-
-/* The compression of FILE, which was just opened at PATH.  The name of a data file decides, as in ZooKeeper.  A backup
- * may have been renamed, so its content decides. */
-zk_compression_t zk_snapshot_compression(apr_file_t *file, const char *path);
-
 #endif

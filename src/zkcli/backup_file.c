@@ -30,7 +30,7 @@ struct zk_cli_backup_file {
     output_t raw;   /* the parts, in a form that is not wanted */
 };
 
-const char *zk_cli_backup_extension(zk_compression_t compression)
+static const char *extension_of(zk_compression_t compression)
 {
     return compression == ZK_COMPRESSION_GZIP     ? ".gz"
            : compression == ZK_COMPRESSION_SNAPPY ? ".snappy"
@@ -97,10 +97,10 @@ apr_status_t zk_cli_backup_file_begin(zk_cli_backup_file_t **out, const char *na
 
     file->name = name;
     file->pool = pool;
-    rv = open_output(&file->whole, apr_pstrcat(pool, name, ".part", zk_cli_backup_extension(wanted), NULL),
+    rv = open_output(&file->whole, apr_pstrcat(pool, name, ".part", extension_of(wanted), NULL),
                      sent == wanted ? ZK_COMPRESSION_NONE : wanted, pool, note);
     if (rv == APR_SUCCESS && sent != wanted && sent != ZK_COMPRESSION_NONE)
-        rv = open_output(&file->raw, apr_pstrcat(pool, name, ".sent", zk_cli_backup_extension(sent), NULL),
+        rv = open_output(&file->raw, apr_pstrcat(pool, name, ".sent", extension_of(sent), NULL),
                          ZK_COMPRESSION_NONE, pool, note);
     if (rv != APR_SUCCESS)
         zk_cli_backup_file_drop(file);

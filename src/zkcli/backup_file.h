@@ -11,9 +11,6 @@
 
 typedef struct zk_cli_backup_file zk_cli_backup_file_t;
 
-/* The end of the name of a file with COMPRESSION: ".gz", ".snappy" or "". */
-const char *zk_cli_backup_extension(zk_compression_t compression);
-
 /* Begin to write the file NAME; the end of NAME selects its compression.  The parts that follow are compressed as
  * EXTENSION says: ".gz", ".snappy", or "" for not at all.  FILE lives in POOL. */
 apr_status_t zk_cli_backup_file_begin(zk_cli_backup_file_t **file, const char *name,

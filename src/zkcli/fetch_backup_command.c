@@ -5,7 +5,7 @@
 #include <apr_strings.h>
 
 #include "base/plat.h"
-#include "store/snapshot_stream.h"
+#include "cli/backup_format.h"
 #include "zkcli/backup_command.h"
 #include "zkcli/backup_file.h"
 #include "zkcli/backup_location.h"
@@ -48,11 +48,9 @@ static apr_status_t add_bytes(void *baton, zk_str_t bytes, zk_note_t *note)
 
     if (plat_interrupt_seen())
         return zk_note(note, ZK_E_CLOSED, "interrupted");
-    if (copy->file == NULL) {
-        zk_compression_t sent = zk_snapshot_compression_by_byte((uint8_t)bytes.data[0], ZK_COMPRESSION_GZIP);
-
-        rv = zk_cli_backup_file_begin(&copy->file, copy->name, zk_str(zk_cli_backup_extension(sent)), copy->pool, note);
-    }
+    if (copy->file == NULL)
+        rv = zk_cli_backup_file_begin(&copy->file, copy->name, zk_str(zk_cli_backup_format(bytes.data[0], ".gz")),
+                                      copy->pool, note);
     return rv == APR_SUCCESS ? zk_cli_backup_file_add(copy->file, bytes, note) : rv;
 }
 

@@ -8,8 +8,8 @@
 
 #include <apr_strings.h>
 
-#include "store/snapshot_read.h"
 #include "zktool/archive_files.h"
+#include "zktool/backup_read.h"
 #include "zktool/candidate.h"
 #include "zktool/configured.h"
 #include "zktool/expire_sessions.h"
@@ -95,6 +95,7 @@ static void add_backup(recover_job_t *job, const char *path)
     zk_history_file_t *file = apr_pcalloc(pool, sizeof(*file));
 
     file->path = path;
+    file->reader = zk_tool_read_backup;
     if (zk_tool_verify_backup(&file->zxid, path, pool, &backup->problem) != APR_SUCCESS)
         return;
     backup->history = apr_palloc(pool, sizeof(*backup->history));
@@ -108,7 +109,7 @@ static void add_file(recover_job_t *job, const char *path)
     zk_tool_config_t config;
     zk_note_t note = {""};
 
-    if (zk_data_name_compression(path) != ZK_COMPRESSION_NONE || zk_snapshot_looks_whole(path, pool)) {
+    if (zk_tool_looks_like_backup(path, pool)) {
         add_backup(job, path);
         return;
     }

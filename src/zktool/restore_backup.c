@@ -9,7 +9,7 @@
 #include "base/plat_owner.h"
 #include "history/save.h"
 #include "store/datadir.h"
-#include "store/snapshot_read.h"
+#include "zktool/backup_read.h"
 #include "zktool/expire_sessions.h"
 #include "zktool/new_epoch.h"
 
@@ -51,7 +51,7 @@ apr_status_t zk_tool_verify_backup(int64_t *last, const char *file, apr_pool_t *
 {
     const zk_store_sink_t sink = {.baton = last, .node = on_node};
     zk_snapshot_info_t info;
-    apr_status_t rv = zk_snapshot_read(file, INT32_MAX, &sink, &info, pool, note);
+    apr_status_t rv = zk_tool_read_backup(file, INT32_MAX, &sink, &info, pool, note);
 
     if (rv == APR_SUCCESS && info.has_last_zxid && info.last_zxid > *last)
         *last = info.last_zxid;
@@ -63,7 +63,7 @@ apr_status_t zk_tool_verify_backup(int64_t *last, const char *file, apr_pool_t *
 static apr_status_t write_data(zk_store_t *store, const char *file, int64_t zxid, int64_t epoch,
                                const char **path, const char **expired, apr_pool_t *pool, zk_note_t *note)
 {
-    const zk_history_file_t snapshot = {.path = file, .zxid = zxid};
+    const zk_history_file_t snapshot = {.path = file, .zxid = zxid, .reader = zk_tool_read_backup};
     const zk_history_t none = {.pool = pool};
     zk_past_t *past;
     apr_status_t rv = zk_past_load(&past, &none, &snapshot, INT64_MAX, zk_str("/"), pool, note);
