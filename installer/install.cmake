@@ -2,7 +2,7 @@
 #
 #   bin/            programs, and the scripts of the target system, which run the programs beside them
 #   etc/zookeeper/  the sample configuration, where the scripts look for zoo.cfg; conf/ on Windows
-#   share/          man pages and bash completion; not on Windows
+#   share/          man pages, bash completion, and the java launcher in paddock/java; not on Windows
 #   share/doc/      manual, licence and notices (documents.cmake); at the top on Windows
 include(GNUInstallDirs)
 include(${PROJECT_SOURCE_DIR}/installer/documents.cmake)
@@ -30,6 +30,8 @@ if(WIN32)
 else()
   file(GLOB zk_samples CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/conf/*.cfg)
   install(FILES ${zk_samples} DESTINATION etc/zookeeper COMPONENT programs)
+  set(zk_java_launcher ${PROJECT_SOURCE_DIR}/unix/java/bin/java)
+  install(PROGRAMS ${zk_java_launcher} DESTINATION share/paddock/java/bin COMPONENT programs)
   zk_install_help(${CMAKE_INSTALL_MANDIR} ${CMAKE_INSTALL_DATADIR} COMPONENT programs)
   include(${PROJECT_SOURCE_DIR}/installer/deb/deb.cmake)
   if(ZK_STATIC AND CMAKE_SYSTEM_NAME STREQUAL Linux)

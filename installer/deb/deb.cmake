@@ -1,7 +1,7 @@
 # deb.cmake -- makes five Debian packages with `cpack -G DEB`, in a build configured with the prefix /usr
 # (installer/deb/build.sh does all of it):
 #
-#   paddock          the server, its units, its configuration, zkServer.sh
+#   paddock          the server, its units, its configuration, zkServer.sh, the java launcher
 #   paddock-tools    zkcli, zktool and the scripts around them; zkEnv.sh, which all scripts source; the manual
 #   libpaddock1      the client library
 #   libpaddock-dev   to build with it
@@ -79,6 +79,7 @@ file(CREATE_LINK ../sbin/zkserver ${zk_deb_stage}/server/zkserver RESULT ignored
 zk_deb_install(server bin ${zk_deb_stage}/server/zkserver)
 zk_deb_install(server bin PROGRAMS ${zk_unix}/scripts/zkServer.sh
   ${zk_unix}/scripts/zkServer-initialize.sh)
+zk_deb_install(server share/paddock/java/bin PROGRAMS ${zk_java_launcher})
 execute_process(COMMAND ${zk_deb}/../default-unit.sh OUTPUT_FILE ${zk_deb_stage}/paddock.service
   COMMAND_ERROR_IS_FATAL ANY)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${zk_unix}/paddock@.service)

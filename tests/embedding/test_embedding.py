@@ -13,7 +13,7 @@ PROJECT = options.TESTS + '/embedding/project'
 STRICT = ['cc', '-Wall', '-Wextra', *options.WERROR]
 BUILD_SECONDS = 900
 INSTALLED = ('bin/zkserver', 'bin/zkServer.sh', 'etc/zookeeper/zoo_sample.cfg', 'include/zookeeper/zookeeper.h',
-             'include/paddock/recipes.h',
+             'include/paddock/recipes.h', 'share/paddock/java/bin/java',
              'share/man/man1/zkcli.1', 'share/man/man5/zoo.cfg.5', 'share/man/man8/zkserver.8',
              'share/bash-completion/completions/zkcli', 'share/bash-completion/completions/zkServer.sh')
 

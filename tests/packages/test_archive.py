@@ -125,6 +125,13 @@ def test_the_steps_of_a_tutorial_work_with_the_console(unpacked):
     assert unpacked.says('ls logs').startswith('zookeeper-zk-server-')
 
 
+def test_the_java_launcher_works_without_java(unpacked):
+    start(unpacked)
+    unpacked.path('arguments').write_text('org.apache.zookeeper.ZooKeeperMain -server 127.0.0.1:2181 create "/a b"\n')
+    assert 'Created /a b' in unpacked.says('java/bin/java -Xmx1g @arguments')
+    assert 'needs a real Java' in unpacked.says('java/bin/java -version', code=127)
+
+
 def test_tls_works_with_a_name_from_dns_and_the_authorities_of_the_system(unpacked):
     start_with_tls(unpacked)
     assert 'x509: CN=alice' in unpacked.says(TLS + ' --tls-ca tls/ca.pem whoami')

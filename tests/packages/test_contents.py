@@ -49,6 +49,13 @@ def test_zkserver_is_in_bin_and_where_the_units_run_it(usr):
     assert (usr / 'bin/zkserver').samefile(usr / 'sbin/zkserver') and not (usr / 'sbin/zkserver').is_symlink()
 
 
+def test_the_java_launcher_finds_the_binaries_and_is_not_in_path(usr):
+    java = usr / 'share/paddock/java/bin/java'
+    assert 'zkcli' in run(java, 'org.apache.zookeeper.ZooKeeperMain', '--help').stdout
+    assert 'Invalid config' in run(java, 'org.apache.zookeeper.server.quorum.QuorumPeerMain', usr / 'none', code=2).stderr
+    assert list(usr.glob('*bin/java')) == []
+
+
 def test_the_manual_and_the_notices_are_there(usr):
     assert_manual(usr / 'share/doc/paddock')
     for name in ('paddock', 'paddock-tools'):

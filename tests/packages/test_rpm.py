@@ -29,6 +29,11 @@ def test_rpmlint_finds_no_errors(rpms):
     assert ' 0 errors' in run('rpmlint', '-c', SOURCE / 'rpmlint.toml', rpms[0], merged=True, seconds=900).stdout
 
 
+def test_the_rpm_has_the_java_launcher_outside_path(rpms):
+    lines = run('rpm', '-qp', '--queryformat', '[%{FILEMODES:perms} %{FILENAMES}\n]', rpms[0]).stdout.splitlines()
+    assert [line for line in lines if line.endswith('bin/java')] == ['-rwxr-xr-x /usr/share/paddock/java/bin/java']
+
+
 def test_the_rpm_needs_only_what_rhel_8_has(rpms):
     needed = {line.split()[0] for line in run('rpm', '-qp', '--requires', rpms[0]).stdout.splitlines()}
     assert needed <= {'/bin/sh', 'config(paddock)', 'systemd', 'util-linux', 'user(paddock)', 'group(paddock)',
