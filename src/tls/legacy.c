@@ -6,6 +6,7 @@
 #include "tls/legacy.h"
 
 #include <openssl/err.h>
+#include <openssl/evp.h>
 #include <openssl/provider.h>
 
 #include "tls/library.h"
@@ -53,11 +54,16 @@ static bool decode_in(OSSL_LIB_CTX *context, zk_tls_content_t *content,
 apr_status_t zk_tls_legacy_decode(zk_tls_content_t *content, const zk_tls_source_t *source,
                                   zk_tls_decode_fn_t *decode)
 {
-    OSSL_LIB_CTX *context = OSSL_LIB_CTX_new();
-    OSSL_PROVIDER *legacy = zk_tls_library_load_provider(context, "legacy");
-    OSSL_PROVIDER *usual = OSSL_PROVIDER_load(context, "default");
+    OSSL_LIB_CTX *context;
+    OSSL_PROVIDER *legacy;
+    OSSL_PROVIDER *usual;
     apr_status_t rv = APR_ENOTIMPL;
 
+    if (EVP_default_properties_is_fips_enabled(NULL)) /* a context of our own would bypass the host's policy */
+        return rv;
+    context = OSSL_LIB_CTX_new();
+    legacy = zk_tls_library_load_provider(context, "legacy");
+    usual = OSSL_PROVIDER_load(context, "default");
     if (legacy != NULL && usual != NULL)
         rv = decode_in(context, content, source, decode) ? APR_SUCCESS : ZK_E_MALFORMED;
     if (legacy != NULL)

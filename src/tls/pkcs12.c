@@ -140,3 +140,17 @@ apr_status_t zk_tls_pkcs12_read(zk_tls_content_t *content, const zk_tls_source_t
     PKCS12_free(file);
     return rv;
 }
+
+bool zk_tls_pkcs12_has_pbmac1(const zk_tls_source_t *source)
+{
+    const unsigned char *at = source->bytes;
+    PKCS12 *file = d2i_PKCS12(NULL, &at, (long)source->size);
+    const X509_ALGOR *algorithm = NULL;
+    bool has_it;
+
+    if (file != NULL)
+        PKCS12_get0_mac(NULL, &algorithm, NULL, NULL, file);
+    has_it = algorithm != NULL && OBJ_obj2nid(algorithm->algorithm) == NID_pbmac1;
+    PKCS12_free(file);
+    return has_it;
+}

@@ -33,7 +33,10 @@ const char *zk_tls_library_error(void)
 /* What an error message adds to its reason after zk_tls_legacy_decode has returned RV. */
 static const char *legacy_hint(apr_status_t rv)
 {
-    return rv == APR_ENOTIMPL ? ", and OpenSSL's legacy provider is not available" : "";
+    if (rv != APR_ENOTIMPL)
+        return "";
+    return EVP_default_properties_is_fips_enabled(NULL) ? ", and OpenSSL is in FIPS mode, which forbids old ciphers"
+                                                        : ", and OpenSSL's legacy provider is not available";
 }
 
 /* ---- files ---- */
@@ -140,7 +143,7 @@ static apr_status_t read_pem_key(zk_tls_content_t *content, const zk_tls_source_
         return APR_SUCCESS;
     return zk_note(note, ZK_E_CONFIG,
                    "%s.location: cannot read the key in '%s' with %s (%s%s); is the password right? "
-                   "If so, and its cipher is DES, RC2 or RC4, encrypt it again: openssl pkcs8 "
+                   "If so, and its cipher is DES, 3DES, RC2 or RC4, encrypt it again: openssl pkcs8 "
                    "-topk8 -provider legacy -provider default -in OLD -out NEW",
                    source->name, source->store->path, source->password_key, error, legacy_hint(rv));
 }
@@ -188,6 +191,11 @@ static apr_status_t read_pkcs12(zk_tls_content_t *content, const zk_tls_source_t
     error = zk_tls_library_error();
     if (rv == APR_SUCCESS)
         return rv;
+    if (rv == APR_EMISMATCH && EVP_default_properties_is_fips_enabled(NULL) && !zk_tls_pkcs12_has_pbmac1(source))
+        return zk_note(note, ZK_E_CONFIG,
+                       "%s.location: OpenSSL is in FIPS mode, and cannot verify the MAC of '%s'; convert the file to PEM, "
+                       "or write it with PBMAC1: openssl pkcs12 -export -pbmac1_pbkdf2",
+                       source->name, source->store->path);
     if (rv == APR_EMISMATCH)
         return zk_note(note, ZK_E_CONFIG, "%s is wrong for '%s'%s", source->password_key,
                        source->store->path,

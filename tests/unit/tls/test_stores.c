@@ -89,6 +89,16 @@ static void old_ciphers_are_read_or_the_missing_provider_is_named(void)
     }
 }
 
+/* FIPS mode without its provider has no algorithm at all.  tests/machine/test_fips.py has the provider. */
+static void fips_mode_is_obeyed_and_named(void)
+{
+    CU_ASSERT_EQUAL_FATAL(EVP_default_properties_enable_fips(NULL, 1), 1);
+    check_refused((zk_tls_store_t){.path = "key.p12", .password = "changeit"}, "convert the file to PEM, or write it with PBMAC1");
+    check_refused((zk_tls_store_t){.path = "des.pem", .password = "changeit"}, "FIPS mode, which forbids old ciphers");
+    CU_ASSERT_EQUAL(EVP_set_default_properties(NULL, ""), 1);
+    check("key.p12", "changeit", true, 1);
+}
+
 static void all_certificates_of_a_trust_store_count(void)
 {
     check("trust.jks", "changeit", false, 2);
@@ -212,6 +222,7 @@ static void a_trust_store_in_jks_needs_no_password(void)
 static const zk_test_t tests[] = {
     {"keys are read in every form", keys_are_read_in_every_form},
     {"old ciphers are read, or the missing provider is named", old_ciphers_are_read_or_the_missing_provider_is_named},
+    {"FIPS mode is obeyed and named", fips_mode_is_obeyed_and_named},
     {"all certificates of a trust store count", all_certificates_of_a_trust_store_count},
     {"a wrong password is named", a_wrong_password_is_named},
     {"a password may be in a file", a_password_may_be_in_a_file},
