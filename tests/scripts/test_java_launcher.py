@@ -110,6 +110,15 @@ def test_a_port_and_a_data_directory_replace_the_file(launcher, main):
     assert main.encode() in command_line(server.pid)
 
 
+def test_only_the_quorum_class_accepts_a_server_list(launcher):
+    for line in ('dynamicConfigFile=zoo.cfg.dynamic', f'server.1=127.0.0.1:{free_port()}:{free_port()}'):
+        launcher.port = launcher.home.configure(lines=['admin.enableServer=false', 'initLimit=10', 'syncLimit=5', line])
+        assert 'ignores the server list' in launcher.run(STANDALONE, launcher.config, code=2).stderr
+    (launcher.home.root / 'data').mkdir()
+    (launcher.home.root / 'data/myid').write_text('1\n')
+    launcher.start(QUORUM, launcher.config)
+
+
 def test_no_argument_becomes_a_subcommand(launcher):
     for arguments in ([], [''], ['start', launcher.config], ['--config', launcher.home.conf, 'start']):
         assert 'usage: QuorumPeerMain configfile' in launcher.run(QUORUM, *arguments, code=2).stderr
