@@ -155,7 +155,7 @@ if [[ $EUID = 0 && ($1 = zkServer.sh || $1 = zkserver) ]]; then
     exec gosu $user "$0" "$@"
 fi
 [[ $ZOO_DATA_DIR != /bitnami/* && ! -d /bitnami ]] || imitated[bitnami]=1
-[[ ! -e /opt/bitnami/zookeeper/conf/zoo.cfg ]] ||
+[[ ! -e /opt/bitnami/zookeeper/conf/zoo.cfg || ${ZOO_CONF_DIR:-} -ef /opt/bitnami/zookeeper/conf ]] ||
     refuse '/opt/bitnami/zookeeper/conf/zoo.cfg would not be read: mount it at /conf/zoo.cfg'
 find_config "$@"
 jaas=${config%/*}/server-of-variables.jaas
@@ -165,6 +165,7 @@ read_table
 read_lists
 read_logins "$jaas"
 read_free_keys
+drop_sole_server
 check_logins
 name_the_rest
 check_unread_files "$@"

@@ -4,6 +4,9 @@
 # Where /conf cannot be written, the entry point writes into a folder beside the data.  A process of `docker exec` has
 # none of the variables that the entry point sets, and looks there itself.
 [ "${ZOOCFGDIR:-/conf}" != /conf ] || export ZOOCFGDIR="${ZOO_CONF_DIR:-/conf}"
+if [ "$ZOOCFGDIR" = /conf ] && [ ! -e /conf/zoo.cfg ] && [ -e /opt/bitnami/zookeeper/conf/zoo.cfg ]; then
+    export ZOOCFGDIR=/opt/bitnami/zookeeper/conf # chosen by /run.sh
+fi
 paddock_written=$ZOOCFGDIR
 if [ -z "${ZOOCFG:-}" ] && [ ! -e "$ZOOCFGDIR/zoo.cfg" ]; then
     for paddock_data in /var/lib/zookeeper/data /bitnami/zookeeper/data "${ZOO_DATA_DIR:-/data}"; do

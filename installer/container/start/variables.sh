@@ -176,6 +176,16 @@ put_bitnami_servers() { # TEXT
     done
 }
 
+# In Bitnami's list, a single entry means a standalone server.  The server would log an error for that line.
+drop_sole_server() {
+    local key servers=() others=()
+    for key in "${keys[@]}"; do
+        if [[ $key = server.* ]]; then servers+=("$key"); else others+=("$key"); fi
+    done
+    [[ ${has_bitnami_list:-} && ${#servers[@]} = 1 && ${value[${servers[0]}]} != *:observer ]] || return 0
+    setting standaloneEnabled && [[ $REPLY = [Ff]* ]] || keys=("${others[@]}")
+}
+
 read_lists() {
     local kind name entry number IFS=';'
     for kind in server group weight; do
@@ -218,7 +228,7 @@ pass_on() { # COMMAND...
         [[ $ZOO_LOG_LEVEL = "$REPLY" ]] || warn 'ZOOKEEPER_LOG4J_ROOT_LOGLEVEL is not applied: ZOO_LOG_LEVEL is set'
     fi
     for name in ZOO_{CONF_DIR,DATA_DIR,DATA_LOG_DIR,DATADIR_AUTOCREATE_DISABLE,LOG_DIR,LOG_FILE,LOG4J_PROP} \
-        ZOO_SSL_VERIFY_HOSTNAME KAFKA_JMX_OPTS; do
+        ZOO_SSL_VERIFY_HOSTNAME ZOO_HC_TIMEOUT KAFKA_JMX_OPTS; do
         used[$name]=1
     done
 }

@@ -1,0 +1,138 @@
+"""Tests the paths, commands and exit codes that Bitnami's Helm chart expects of the image."""
+
+import os
+import shutil
+import signal
+from pathlib import Path
+
+import pytest
+
+from conformance.golden_files import unpack
+from harness import options
+from harness.client import Client
+from harness.network import Hosts
+from harness.processes import run
+from harness.server import four_letter
+from harness.waiting import wait_for
+from packages.containers import Container, Image, volume
+
+pytestmark = [pytest.mark.packages, pytest.mark.root]
+
+USER = 1001
+DATA, CONF = '/bitnami/zookeeper', '/opt/bitnami/zookeeper/conf'
+PROBE = ['/bin/bash', '-ec', 'ZOO_HC_TIMEOUT=%d /opt/bitnami/scripts/zookeeper/healthcheck.sh']
+DEFAULTS = {'BITNAMI_DEBUG': 'false', 'ZOO_DATA_LOG_DIR': '', 'ZOO_SERVER_ID': 1, 'ZOO_SERVERS': 'zoo1:2888:3888::1 ',
+            'ZOO_4LW_COMMANDS_WHITELIST': 'srvr, mntr, ruok', 'ZOO_ENABLE_AUTH': 'no', 'ZOO_LOG_LEVEL': 'ERROR',
+            'ALLOW_ANONYMOUS_LOGIN': 'yes'}
+SASL = {'ZOO_ENABLE_AUTH': 'yes', 'ALLOW_ANONYMOUS_LOGIN': 'no', 'ZOO_CLIENT_USER': 'ann', 'ZOO_SERVER_USERS': 'ann',
+        'ZOO_CLIENT_PASSWORD': 'hush-hush', 'ZOO_SERVER_PASSWORDS': 'hush-hush'}
+OWN_FILE = 'dataDir=/bitnami/zookeeper/data\nclientPort=2000\n'
+
+
+@pytest.fixture(scope='module')
+def pod(pytestconfig):
+    """Makes a Container as the chart does: its command replaces the entry point, and its root is read-only."""
+    layout = Path(pytestconfig.getoption('builds'), 'image/oci').absolute()
+    if not layout.exists():
+        pytest.skip('there is no image in %s: run installer/container/build.sh' % layout.parent)
+    image, hosts = Image(layout), Hosts(2)
+    image.config['Entrypoint'] = []
+
+    def make(variables=None, mounts=None, command=('/entrypoint.sh', '/run.sh')):
+        volumes = {path: volume(USER) for path in (DATA, CONF, '/opt/bitnami/zookeeper/logs', '/tmp')}
+        volumes.update(mounts or {})
+        for path, source in volumes.items():
+            parent, name = os.path.split(path)
+            if parent in volumes:  # a mount point inside another volume
+                (volumes[parent] / name).mkdir() if source.is_dir() else (volumes[parent] / name).touch()
+        return Container(image, hosts, {**DEFAULTS, **(variables or {})}, list(command), volumes, user=USER, read_only=True)
+    return make
+
+
+def probe(zoo, code=0, seconds=60):
+    return zoo.exec(*PROBE[:-1], PROBE[-1] % seconds, code=code)
+
+
+def file_with(text):
+    return volume(files={'file': text}) / 'file'
+
+
+def test_one_replica_is_standalone_and_logs_no_error(pod):
+    zoo = pod()
+    for path in ('/a', '/b'):  # a restarted container finds its zoo.cfg
+        assert zoo.start().role() == 'standalone'
+        probe(zoo)
+        zoo.exec('zkCli.sh', 'create', path)
+        assert zoo.stop() == 0
+        assert zoo.log() == 'Using config: %s/zoo.cfg\n' % CONF
+    assert (zoo.mounts[DATA] / 'data/myid').read_text() == '1\n'
+
+
+def test_one_replica_is_an_ensemble_if_standalone_mode_is_disabled(pod):
+    assert pod({'ZOO_CFG_standaloneEnabled': 'false'}).start().role() == 'leader'
+
+
+def test_the_probe_succeeds_without_a_quorum_and_fails_for_a_hung_server(pod):
+    zoo = pod({'ZOO_SERVERS': 'zoo1:2888:3888::1 zoo2:2888:3888::2 '}).launch()
+    wait_for(lambda: four_letter(2181, 'ruok', host=zoo.host), 'the client port', ignore=OSError)
+    probe(zoo)
+    assert zoo.role() is None
+    os.kill(zoo.pid, signal.SIGSTOP)
+    assert 'did not respond within 1 s' in probe(zoo, code=1, seconds=1)
+
+
+def test_another_command_starts_no_server_and_the_probe_fails(pod):
+    zoo = pod(command=['/entrypoint.sh', *PROBE[:-1], PROBE[-1] % 60], mounts={CONF + '/zoo.cfg': file_with(OWN_FILE)})
+    assert 'localhost:2000' in zoo.finish(1)
+    assert not list(zoo.mounts[DATA].iterdir())
+
+
+def test_passwords_stay_off_the_data_volume(pod):
+    zoo = pod(SASL).start()
+    probe(zoo)
+    zoo.exec('zkCli.sh', 'create', '/a')
+    with pytest.raises((AssertionError, ConnectionError)):
+        Client(zoo).get('/a')
+    zoo.exec('grep', '-r', 'hush-hush', DATA, code=1)
+
+
+@pytest.mark.parametrize('directory', [CONF, '/conf'])
+def test_a_mounted_configuration_is_used_but_cannot_undo_security(pod, directory):
+    mounts = {directory + '/zoo.cfg': file_with(OWN_FILE)}
+    zoo = pod(mounts=mounts)
+    zoo.port = 2000
+    probe(zoo.start())
+    assert zoo.stop() == 0
+    assert 'ZOO_ENABLE_AUTH asks for security and cannot be applied' in pod(SASL, mounts).finish(2)
+
+
+@pytest.mark.parametrize('directory', [CONF, '/conf'])
+def test_a_mounted_java_env_is_applied(pod, directory):
+    flags = file_with('SERVER_JVMFLAGS=-Dzookeeper.4lw.commands.whitelist=srvr,isro\n')
+    zoo = pod({'ZOO_4LW_COMMANDS_WHITELIST': ''}, {directory + '/java.env': flags}).start()
+    probe(zoo)
+    assert 'not in the whitelist' in four_letter(2181, 'ruok', host=zoo.host)
+
+
+def test_tls_without_its_stores_prevents_the_start(pod):
+    variables = {'ZOO_TLS_CLIENT_ENABLE': 'true', 'ZOO_TLS_CLIENT_AUTH': 'none', 'ZOO_TLS_CLIENT_KEYSTORE_FILE': '/absent.jks'}
+    assert "cannot read '/absent.jks'" in pod(variables).finish(2)
+
+
+@pytest.mark.parametrize('logs', ['/bitnami/zookeeper/dataLog', '/datalog'])
+def test_the_log_volume_of_zookeeper_is_used(pod, folder, logs):
+    unpack(Path(options.TESTS, 'golden/java-3.9/quorum1.tar.gz'), folder)
+    mounts = {DATA: volume(), logs: Path(folder, 'datalog')}
+    shutil.copytree(folder + '/data', mounts[DATA] / 'data')
+    for path in mounts.values():
+        run('chown', '-R', USER, path)
+    zoo = pod({'ZOO_DATA_LOG_DIR': logs}, mounts).start()
+    assert 'Zxid: 0x200000005' in four_letter(2181, 'srvr', host=zoo.host)
+    Client(zoo).create('/new')
+    assert not list(mounts[DATA].glob('data/version-2/log.*'))
+
+
+def test_a_new_volume_at_datalog_gets_the_logs(pod):
+    zoo = pod({'ZOO_DATA_LOG_DIR': '/datalog'}, {'/datalog': volume(USER)}).start()
+    Client(zoo).create('/new')
+    assert list(zoo.mounts['/datalog'].glob('version-2/log.*'))
