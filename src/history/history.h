@@ -33,7 +33,8 @@ typedef struct zk_history_file {
     int64_t bytes;     /* on the disk */
     const zk_snapshot_list_t *beside; /* the snapshots in its folder; the same for all files there */
     /* Reads this snapshot; NULL for zk_snapshot_read. */
-    apr_status_t (*reader)(const char *, int64_t, const zk_store_sink_t *, zk_snapshot_info_t *, apr_pool_t *, zk_note_t *);
+    apr_status_t (*reader)(const char *, int64_t, const zk_store_sink_t *, zk_snapshot_info_t *, apr_pool_t *,
+                           zk_note_t *);
 } zk_history_file_t;
 
 /* Called now and then while files are read: DONE of TOTAL bytes of logs, up to a record of TIME_MS;

@@ -193,8 +193,8 @@ static apr_status_t read_pkcs12(zk_tls_content_t *content, const zk_tls_source_t
         return rv;
     if (rv == APR_EMISMATCH && EVP_default_properties_is_fips_enabled(NULL) && !zk_tls_pkcs12_has_pbmac1(source))
         return zk_note(note, ZK_E_CONFIG,
-                       "%s.location: OpenSSL is in FIPS mode, and cannot verify the MAC of '%s'; convert the file to PEM, "
-                       "or write it with PBMAC1: openssl pkcs12 -export -pbmac1_pbkdf2",
+                       "%s.location: OpenSSL is in FIPS mode, and cannot verify the MAC of '%s'; convert the file "
+                       "to PEM, or write it with PBMAC1: openssl pkcs12 -export -pbmac1_pbkdf2",
                        source->name, source->store->path);
     if (rv == APR_EMISMATCH)
         return zk_note(note, ZK_E_CONFIG, "%s is wrong for '%s'%s", source->password_key,

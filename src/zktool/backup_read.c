@@ -1,6 +1,6 @@
 /* backup_read.c -- reads a snapshot whose name may not match its compression, such as a renamed backup.
  *
- * The store trusts the name of a file, as ZooKeeper does.  A misnamed file is therefore mapped, and read from memory. */
+ * The store trusts the name of a file, as ZooKeeper does.  So a misnamed file is mapped, and read from memory. */
 #include "zktool/backup_read.h"
 
 #include <string.h>

@@ -93,7 +93,8 @@ static void old_ciphers_are_read_or_the_missing_provider_is_named(void)
 static void fips_mode_is_obeyed_and_named(void)
 {
     CU_ASSERT_EQUAL_FATAL(EVP_default_properties_enable_fips(NULL, 1), 1);
-    check_refused((zk_tls_store_t){.path = "key.p12", .password = "changeit"}, "convert the file to PEM, or write it with PBMAC1");
+    check_refused((zk_tls_store_t){.path = "key.p12", .password = "changeit"},
+                  "convert the file to PEM, or write it with PBMAC1");
     check_refused((zk_tls_store_t){.path = "des.pem", .password = "changeit"}, "FIPS mode, which forbids old ciphers");
     CU_ASSERT_EQUAL(EVP_set_default_properties(NULL, ""), 1);
     check("key.p12", "changeit", true, 1);
