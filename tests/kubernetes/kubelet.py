@@ -241,7 +241,7 @@ class Pod(threading.Thread):
                 self.kubelet.publish(self)
                 named_at = float('inf')
         self.is_ready = False
-        for container in [] if self.is_lost else reversed(self.containers):
+        for container in [] if self.is_lost else reversed(self.containers):  # so `watch` is gone during the server's hook
             container.stop()
 
     def run(self):

@@ -11,7 +11,7 @@ from kubernetes.cluster import API_NAME, Cluster
 from kubernetes.release import SET, Release
 from manual.pages import Page
 
-pytestmark = [pytest.mark.long, pytest.mark.root, pytest.mark.timeout(3600)]
+pytestmark = [pytest.mark.root, pytest.mark.waits]
 WAITS = 'this pod waits until the quorum no longer needs server 3'
 LAST = SET + '-2'
 
@@ -69,6 +69,7 @@ def test_the_log_explains_the_wait_and_the_override_of_the_manual_ends_it(releas
     release.until(lambda: not pod.is_alive(), 'the end of the pod')
 
 
+@pytest.mark.long
 def test_a_pod_that_is_deleted_by_force_stops_waiting(release):
     pod = start_waiting(release)
     release.hold(0, 2)
