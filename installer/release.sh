@@ -2,7 +2,7 @@
 # Builds the release of the current commit into build-release/dist, on Debian 12 for x86-64.
 #
 #   installer/release.sh            all stages
-#   installer/release.sh STAGE...   check source archive deb rpm image chart windows site symbols sbom checksums
+#   installer/release.sh STAGE...   check source archive layout deb rpm image chart windows site symbols sbom checksums
 #
 # docs/developing/releasing.md describes the stages and the environment variables.
 # shellcheck disable=SC2317 # stages are called by their names
@@ -10,9 +10,9 @@ set -euo pipefail
 umask 022
 cd "$(dirname "$0")/.."
 
-stages=(check source archive deb rpm image chart windows site symbols sbom checksums)
-declare -A inputs=([rpm]=archive [image]=archive [symbols]="archive deb windows" [sbom]="archive deb image windows"
-    [checksums]=${stages[*]/checksums/})
+stages=(check source archive layout deb rpm image chart windows site symbols sbom checksums)
+declare -A inputs=([layout]=archive [rpm]=archive [image]=archive [symbols]="archive deb windows"
+    [sbom]="archive deb image windows" [checksums]=${stages[*]/checksums/})
 read -r -a architectures <<<"${PADDOCK_ARCHITECTURES:-x86_64 arm64}"
 out=$PWD/build-release
 dist=$out/dist
@@ -98,6 +98,13 @@ stage_archive() {
         CFLAGS="${CFLAGS:--O2} -g" installer/archive/build.sh --arch "$arch" "$build"
         publish_notices "linux-$arch" "$build/$name-linux-$arch/NOTICES.txt"
         cp "$build/$name-linux-$arch.tar.gz" "$dist"
+    done
+}
+
+stage_layout() {
+    local arch
+    for arch in "${architectures[@]}"; do
+        installer/archive/zookeeper-layout.sh "$dist/$name-linux-$arch.tar.gz" "$dist"
     done
 }
 

@@ -21,7 +21,7 @@ Package: bash
 Source: bash (5.2-2)
 Version: 5.2-2+b7
 '''
-STAGES = 'check source archive deb rpm image chart windows site symbols sbom'.split()
+STAGES = 'check source archive layout deb rpm image chart windows site symbols sbom'.split()
 
 
 class Checkout(Repository):
@@ -36,7 +36,8 @@ class Checkout(Repository):
         self.add_script('bin/apt-cache', f"echo '{AVAILABLE}'")
         self.add_script('bin/dpkg-query', '[ "$1" != -W ] || echo "openssl $OPENSSL"')
         self.add_script('win/cross/build-deps.sh', 'mkdir -p build/lib; echo "openssl $OPENSSL" >build/lib/a.notice')
-        self.add_script('installer/archive/build.sh', 'to=$3/paddock-1.2.3-linux-$2; mkdir -p "$to"; touch "$to.tar.gz"\n'
+        self.add_script('installer/archive/build.sh', 'to=$3/paddock-1.2.3-linux-$2; mkdir -p "$to/bin"\n'
+                        'touch "$to/bin/zkserver"; tar -C "$3" -czf "$to.tar.gz" "${to##*/}"\n'
                         'win/cross/build-deps.sh; installer/notices.sh build/lib/a >"$to/NOTICES.txt"')
         self.commit()
 
@@ -99,6 +100,13 @@ def test_files_of_different_commits_are_not_mixed(checkout):
     assert os.listdir(checkout.dist) == ['paddock-1.2.3.tgz']
 
 
+def test_each_archive_is_repackaged_in_zookeepers_layout(checkout):
+    assert 'run the stage archive before layout' in checkout.release('layout', code=1)
+    checkout.release('archive', 'layout', PADDOCK_ARCHITECTURES='x86_64 arm64')
+    for arch in 'x86_64', 'arm64':
+        assert len(list(checkout.dist.glob(f'paddock-1.2.3-zookeeper-*-layout-{arch}.tar.gz'))) == 1
+
+
 @pytest.mark.needs('gpg', 'gpg-agent')
 def test_checksums_are_signed_and_require_every_stage(checkout, folder):
     keys = environment(GNUPGHOME=folder)
@@ -110,5 +118,5 @@ def test_checksums_are_signed_and_require_every_stage(checkout, folder):
     checkout.release('checksums', GNUPGHOME=folder, PADDOCK_GPG_KEY='releases')
     run('gpg', '--verify', 'SHA256SUMS.asc', 'SHA256SUMS', cwd=checkout.dist, env=keys)
     assert run('sha256sum', '-c', 'SHA256SUMS', cwd=checkout.dist).stdout.count(': OK') == 2
-    assert 'run the stage rpm' in checkout.release('archive', 'checksums', code=1)
+    assert 'run the stage layout' in checkout.release('archive', 'checksums', code=1)
     assert list(checkout.dist.glob('SHA256SUMS*')) == []
