@@ -75,6 +75,10 @@ class Guest:
         self.run('install -D -m %o /dev/stdin %s' % (mode, shlex.quote(path)),
                  input=content.read_bytes() if isinstance(content, Path) else content)
 
+    def forward(self, *ports):
+        """These ports of the host's loopback lead to the same ports of the guest's."""
+        run(*self._ssh('-O', 'forward', *('-L127.0.0.1:%d:127.0.0.1:%d' % (port, port) for port in ports)))
+
     def show_on_failure(self, command):
         """A failure shows what COMMAND prints in the guest."""
         def read():
