@@ -1,4 +1,4 @@
-"""Destroys random disks of an ensemble under writes, and recovers it with the commands of docs/backup.md.
+"""Destroys random disks of an ensemble under writes, and recovers it with the commands of docs/rehearsal.md.
 
 Rehearsed and undone restores leave other histories in the archive, and the operator may pass copied configurations.
 """
@@ -31,7 +31,7 @@ TWISTS = ['rehearsal', 'undone', 'copied']
 
 def typed(start):
     """The command of the manual that begins with START, for four members."""
-    page = Path(options.ROOT, 'docs/backup.md').read_text().partition('## Rehearse a recovery')[2]
+    page = Path(options.ROOT, 'docs/rehearsal.md').read_text()
     return re.search(r'^ *(?:\$ )?(%s.*)' % start, page, re.M)[1].replace('1,2,3', '1,2,3,4').replace('1 2 3', '1 2 3 4')
 
 

@@ -58,7 +58,7 @@ def value(box, port, path):
 # ---- the four answers to which the README leads
 
 
-@scene('backup.md#Rehearse a recovery')
+@scene('rehearsal.md')
 def rehearsal(reader, box):
     reader.read_to('zkserver pseudo-cluster stop &&')
     box.run('zkcli -q -server localhost:2193 stat /late')
@@ -155,7 +155,7 @@ def admin_port(reader, box):
     assert '"connections_shed"' in reader.type("curl -s -H 'Authorization: ip'")
 
 
-@scene('backup.md#Archive (continuous backup)')
+@scene('archive.md')
 def archive(reader, box):
     box.run('mkdir /mnt/archive')
     three_servers(box, reader.page.block('archive.dir'), 'archive.maxAge=2s')
@@ -167,26 +167,26 @@ def archive(reader, box):
     assert box.run('zkcli -q ls /').split() == ['a', 'zookeeper']
 
 
-@scene('backup.md#Scheduled backups')
-def scheduled_backups(reader, box):
+@scene('archive.md#Point-in-time restore')
+def point_in_time(reader, box):
+    standalone(box)
+    box.run('zkcli -q', input='create /app\ncreate /app/a\ncreate /app/b\ncreate /app/queue\n'
+                              'create -s /app/queue/job- work\ndeleteall /app/queue\n')
+    reader.read_on()
+    assert '/app/queue/job-0000000000' in box.run('zktool export /app new/1')
+
+
+@scene('backup.md')
+def backup(reader, box):
     s3 = S3()
     standalone(box, SUPERUSER)
     box.write('super.txt', 'super:PASSWORD\n')
     box.write('rclone.conf', reader.page.block('[store]').replace('https://s3.example.org', 'http://127.0.0.1:%d' % s3.port))
     box.run('mkdir /mnt/backups && zkcli -q create -p /app/a')
     reader.read_on()
-    assert '[a]' in box.run('zktool ls /app restored-data')
-
-
-@scene('backup.md')
-def backup(reader, box):
-    standalone(box, SUPERUSER)
-    box.write('super.txt', 'super:PASSWORD\n')
-    box.run('zkcli -q', input='create /app\ncreate /app/a\ncreate /app/b\ncreate /app/queue\n'
-                              'create -s /app/queue/job- work\ndeleteall /app/queue\n')
-    reader.read_on()
-    assert '/app/queue/job-0000000000' in box.run('zktool export /app new/1')
-    assert '[a, b]' in box.run('zktool ls /app new-data')
+    box.run('zktool recover --to from-s3 from-s3.gz')
+    for directory in 'new-data', 'from-s3':
+        assert '[a]' in box.run('zktool ls /app ' + directory)
 
 
 @scene('change-feed.md')

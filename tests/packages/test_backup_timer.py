@@ -19,7 +19,7 @@ DROP_INS = f'/etc/systemd/system/{TIMER}.d'
 @pytest.fixture(scope='module')
 def installed(booted):
     """The accounts are created first, as for shared storage."""
-    type_commands(booted, [Page('docs/backup.md').block('sudo useradd').replace('sudo ', '')])
+    type_commands(booted, [Page('docs/archive.md').block('sudo useradd').replace('sudo ', '')])
     booted.install()
     booted.cli('create /kept value')
     return booted
