@@ -1,4 +1,4 @@
-# Paddock: server, client library and command line, one static library per room (src/CMakeLists.txt).
+# Paddock: server, client library and command line, one static library per module (src/CMakeLists.txt).
 #
 #   cmake -B build && cmake --build build        programs land in build/bin
 #

@@ -79,7 +79,7 @@ typedef struct zk_metrics {
         words_sent; /* packets of four-letter words, which the replica does not count */
     zk_histogram_t fsync_duration;                      /* of the transaction log */
     zk_metric_recent_t recent[ZK_USAGE_QUOTA_EXCEEDED]; /* of reads and of writes per namespace */
-    /* Values at the last reset of counters that other rooms keep and cannot reset. */
+    /* Values at the last reset of counters that other modules keep and cannot reset. */
     int64_t base_rejected;
     int64_t base_dropped;
     int64_t base_sessionless_expired;

@@ -6,7 +6,7 @@
  * Descriptors: the system assigns the lowest free number.  A connection is kept only if its number leaves the higher
  * ones to those who come before it.  So every open descriptor counts, whoever has opened it.
  *
- * Both limits are the process's, and so is this account.  Any thread may ask it.  The pure rooms do not: they are
+ * Both limits are the process's, and so is this account.  Any thread may ask it.  The pure modules do not: they are
  * given their bounds (server/limits.c). */
 #ifndef ZK_BASE_BUDGET_H
 #define ZK_BASE_BUDGET_H

@@ -3,7 +3,7 @@
  *   2026-11-22 10:21:12,104 [myid:2] - INFO  [main:o.a.z.s.q.QuorumPeerConfig@177] - message
  *
  * date with comma milliseconds, myid or empty, level in five places, thread name and origin,
- * message. Ours has the room and file in the place of the class: [main:config/check@177]. Control
+ * message. Ours has the module and file in the place of the class: [main:config/check@177]. Control
  * characters of a message are written as \xNN, so that a client cannot forge lines. Lines go to one
  * sink (stdout by default), one write per line, from any thread. */
 #ifndef ZK_BASE_LOG_H
@@ -47,7 +47,7 @@ void zk_log_send(zk_log_write_fn_t *write, void *baton);
 
 bool zk_log_enabled(zk_log_level_t level);
 
-/* Write one line; FILE is __FILE__ of the caller, shortened to room/file. */
+/* Write one line; FILE is __FILE__ of the caller, shortened to module/file. */
 void zk_log_write(zk_log_level_t level, const char *file, int line, const char *format, ...)
     ZK_PRINTF(4, 5);
 

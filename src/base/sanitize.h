@@ -2,7 +2,7 @@
  *
  * The thread sanitizer does not see APR's atomics, which are in a library, so the order that they
  * create is declared here.  Freed scratch memory is poisoned, so that a pointer kept over a reset
- * is found at its first use.  For base, and for rooms that manage memory themselves. */
+ * is found at its first use.  For base, and for modules that manage memory themselves. */
 #ifndef ZK_BASE_SANITIZE_H
 #define ZK_BASE_SANITIZE_H
 

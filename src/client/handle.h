@@ -1,4 +1,4 @@
-/* handle.h -- defines the state of a client, shared by the files of this room.
+/* handle.h -- defines the state of a client, shared by the files of this module.
  *
  *   handle.c        creates, sets up and frees a client
  *   step.c          one step: sockets and timers

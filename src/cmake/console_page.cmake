@@ -1,4 +1,4 @@
-# console_page.cmake -- embeds the page of the console, src/console/page, in the room console.
+# console_page.cmake -- embeds the page of the console, src/console/page, in the module console.
 file(GLOB page_files CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/src/console/page/*)
 add_custom_command(
   OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/console_page.c

@@ -1,4 +1,4 @@
-# unit_template.cmake -- embeds unix/paddock@.service in the room zkserver, whose `install` makes units of it.
+# unit_template.cmake -- embeds unix/paddock@.service in the module zkserver, whose `install` makes units of it.
 set(unit_template ${PROJECT_SOURCE_DIR}/unix/paddock@.service)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${unit_template})
 file(READ ${unit_template} unit_bytes HEX)

@@ -1,4 +1,4 @@
-/* config_internal.h -- declares types and functions shared by the files of this room only. */
+/* config_internal.h -- declares types and functions shared by the files of this module only. */
 #ifndef ZK_CONFIG_CONFIG_INTERNAL_H
 #define ZK_CONFIG_CONFIG_INTERNAL_H
 

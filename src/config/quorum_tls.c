@@ -133,7 +133,7 @@ void zk_config_quorum_tls_settings(zk_tls_settings_t *settings, const zk_config_
         .allows_weak = config->quorum_ssl_allows_weak,
         .crl = config->quorum_ssl_crl,
         .ocsp = config->quorum_ssl_ocsp,
-        /* The room `peer` compares host names, since it knows whom a server claims to be. */
+        /* The module `peer` compares host names, since it knows whom a server claims to be. */
         .verifies_server = false,
         .verifies_client = false,
     };

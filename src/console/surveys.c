@@ -1,7 +1,7 @@
 /* surveys.c -- asks all members for the page: top, sizes, locks, sessions, who has written; and ends sessions.
  *
  * The questions go through the client session of the browser, so the members check its rights and hide what it may not
- * list.  Asking, merging and the JSON are those of zkcli (room survey). */
+ * list.  Asking, merging and the JSON are those of zkcli (module survey). */
 #include "console/console_internal.h"
 
 #include <string.h>

@@ -233,7 +233,7 @@ typedef struct zk_api_target {
 zhandle_t *zk_api_create(const zk_api_target_t *target, watcher_fn fn, void *context,
                          log_callback_fn log);
 
-/* Once per process: start APR, and keep the log of the rooms below out of the program's output. */
+/* Once per process: start APR, and keep the log of the modules below out of the program's output. */
 void zk_api_init_library(void);
 
 /* ---- api_tls.c ---- */

@@ -1,6 +1,6 @@
 /* change.c -- applies a reconfiguration to a list of servers.
  *
- * Two servers may not share an address.  Only the text of a host is compared, since this room looks
+ * Two servers may not share an address.  Only the text of a host is compared, since this module looks
  * no name up; a wildcard or loopback address may occur twice, as in upstream. */
 #include "membership/change.h"
 

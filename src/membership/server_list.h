@@ -1,6 +1,6 @@
 /* server_list.h -- the servers of an ensemble: where they are reached, and who has a vote.
  *
- * A list never changes.  It is counted: the rooms that go by it (zab, peer, server, replica) each
+ * A list never changes.  It is counted: the modules that go by it (zab, peer, server, replica) each
  * hold a reference, and a change of the ensemble replaces the list that they hold.  One thread
  * only: the counts are not atomic.
  *

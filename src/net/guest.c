@@ -1,4 +1,4 @@
-/* guest.c -- sockets of other rooms served in the same pass: the links between servers.
+/* guest.c -- sockets of other modules served in the same pass: the links between servers.
  *
  * A guest is only polled; its owner reads and writes its socket.  There are tens of guests, not
  * thousands, so each is a small allocation of its own.

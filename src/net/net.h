@@ -186,7 +186,7 @@ void zk_net_refuse_handshakes(zk_net_t *net, bool refuses);
 /* Change these two options.  Existing connections stay open. */
 void zk_net_limit_connections(zk_net_t *net, int32_t per_address_max, int32_t connections_max);
 
-/* ---- guests: sockets of other rooms in the same pass (links between servers) ---- */
+/* ---- guests: sockets of other modules in the same pass (links between servers) ---- */
 
 typedef struct zk_net_guest zk_net_guest_t;
 

@@ -1,9 +1,9 @@
-/* net_internal.h -- types shared by the files of this room.
+/* net_internal.h -- types shared by the files of this module.
  *
  *   loop.c      one pass: poll, dispatch events, timers, flush; creation and wake-up
  *   ports.c     the ports that clients connect to, accepting, limits
  *   overflow.c  rejected local sockets that may still send a permit
- *   guest.c     sockets of other rooms in the same pass
+ *   guest.c     sockets of other modules in the same pass
  *   conn.c      opens a connection, reads it and delivers frames
  *   activity.c  detects that a client is alive while it is not being read
  *   output.c    collects and writes answers and events

@@ -3,7 +3,7 @@
  * Two kinds.  Election links: one per pair of servers, kept by the one with the larger id, with
  * frames that begin with their length; a queue of one message per peer, because an old vote is
  * useless. Learner links: from a learner to the leader's quorum port, a stream of QuorumPackets
- * without any outer length, and after a SNAP packet the raw snapshot; this room finds where each
+ * without any outer length, and after a SNAP packet the raw snapshot; this module finds where each
  * packet ends and where the stream does.
  *
  * All sockets are guests of one zk_net_t, so the main thread reads packets in the same pass as

@@ -1,4 +1,4 @@
-/* peer_internal.h -- types shared by the files of this room.
+/* peer_internal.h -- types shared by the files of this module.
  *
  *   peers.c            creation, timers, flushing: the parts in their order
  *   endpoint.c         prints addresses

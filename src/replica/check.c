@@ -1,4 +1,4 @@
-/* check.c -- checks the invariants of a replica and of every room below. */
+/* check.c -- checks the invariants of a replica and of every module below. */
 #include "replica/replica_internal.h"
 
 #include <inttypes.h>

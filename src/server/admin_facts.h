@@ -26,7 +26,7 @@ zk_source_t *zk_source_create(const zk_config_t *config, zk_store_t *store, zk_r
 /* Note whether the transaction log makes progress.  Call once per pass. */
 void zk_source_watch_log(zk_source_t *source);
 
-/* What the room admin reads. */
+/* What the module admin reads. */
 const struct zk_admin_facts *zk_source_facts(const zk_source_t *source);
 
 /* The number of voters in the server list. */

@@ -1,4 +1,4 @@
-/* admin_http.c -- connects the HTTP server with the configuration, and with the rooms that serve something by it.
+/* admin_http.c -- connects the HTTP server with the configuration, and with the modules that serve something by it.
  *
  * Facts: upstream JettyAdminServer.java, ZooKeeperServerMain.java, QuorumPeer.java. */
 #include "server/admin_http.h"

@@ -1,4 +1,4 @@
-/* limits.c -- opens the budget of the process, and passes its bounds on to the rooms that do not ask it.
+/* limits.c -- opens the budget of the process, and passes its bounds on to the modules that do not ask it.
  *
  * A write under way is in the leader's memory once, and once more for each learner that has not read it.  So each
  * member lets only so many bytes of writes begin that those of all members fit the leader's links: then a learner that

@@ -1,4 +1,4 @@
-/* limits.h -- opens the budget of the process, and passes its bounds on to the rooms that do not ask it. */
+/* limits.h -- opens the budget of the process, and passes its bounds on to the modules that do not ask it. */
 #ifndef ZK_SERVER_LIMITS_H
 #define ZK_SERVER_LIMITS_H
 
@@ -26,7 +26,7 @@ zk_replica_limits_t zk_limits_of_replica(const zk_config_t *config, int32_t memb
 int64_t zk_limits_link_bytes(void);
 int64_t zk_limits_links_bytes(void);
 
-/* Once in a pass: tell the budget how large the tree is, and the rooms their bounds if these have changed. */
+/* Once in a pass: tell the budget how large the tree is, and the modules their bounds if these have changed. */
 void zk_limits_follow(struct zk_server *server);
 
 /* Apply the reloaded memory settings, and read the memory limit of the process again. */

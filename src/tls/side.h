@@ -1,4 +1,4 @@
-/* side.h -- declares our side of one connection, which the files of this room share. */
+/* side.h -- declares our side of one connection, which the files of this module share. */
 #ifndef ZK_TLS_SIDE_H
 #define ZK_TLS_SIDE_H
 

@@ -1,4 +1,4 @@
-/* outputs.h -- the list of outputs that a step fills, shared by the files of this room. */
+/* outputs.h -- the list of outputs that a step fills, shared by the files of this module. */
 #ifndef ZK_ZAB_OUTPUTS_H
 #define ZK_ZAB_OUTPUTS_H
 

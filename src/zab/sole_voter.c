@@ -1,6 +1,6 @@
 /* sole_voter.c -- lets one of two voters go on without the other, when an oracle says so.
  *
- * Two voters are a quorum only together.  With an oracle, which is asked outside of this room, one of
+ * Two voters are a quorum only together.  With an oracle, which is asked outside of this module, one of
  * them may lead alone while the other one is away:
  *
  *   LOOKING      the oracle grants it, and the other voter has been silent for a while   [elect]

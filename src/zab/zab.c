@@ -1,4 +1,4 @@
-/* zab.c -- creates and loads the state of this room, and dispatches events to the present phase and role.
+/* zab.c -- creates and loads the state of this module, and dispatches events to the present phase and role.
  *
  * roles.c has the table of phases, and what begins and ends them. */
 #include "zab/zab.h"

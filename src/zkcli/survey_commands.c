@@ -1,4 +1,4 @@
-/* survey_commands.c -- runs `sessions`, `kick`, `du` and `locks`: prints as tables what the room `survey` finds. */
+/* survey_commands.c -- runs `sessions`, `kick`, `du` and `locks`: prints as tables what the module `survey` finds. */
 #include "zkcli/survey_commands.h"
 
 #include <inttypes.h>

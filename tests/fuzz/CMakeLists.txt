@@ -1,12 +1,12 @@
 # Build one program per fuzz target: with libFuzzer (cmake -DZK_FUZZ=ON with clang; run.sh does this),
 # otherwise as a test that reads the saved inputs of corpus/.
 #
-# A target is fuzz_<name>.c, linked with the room of its decoder.
+# A target is fuzz_<name>.c, linked with the module of its decoder.
 if(ZK_FUZZ AND NOT CMAKE_C_COMPILER_ID MATCHES "Clang")
   message(FATAL_ERROR "ZK_FUZZ needs clang: its compiler brings libFuzzer")
 endif()
 
-function(zk_fuzz name room)
+function(zk_fuzz name module)
   if(ZK_FUZZ)
     add_executable(fuzz_${name} fuzz_${name}.c)
     target_link_options(fuzz_${name} PRIVATE -fsanitize=fuzzer)
@@ -15,7 +15,7 @@ function(zk_fuzz name room)
     add_executable(fuzz_${name} fuzz_${name}.c replay.c)
     add_test(NAME unit.fuzz_${name} COMMAND fuzz_${name} ${inputs})
   endif()
-  target_link_libraries(fuzz_${name} PRIVATE zk_${room})
+  target_link_libraries(fuzz_${name} PRIVATE zk_${module})
 endfunction()
 
 zk_fuzz(records wire)

@@ -1,7 +1,7 @@
 /* zk_test.h -- defines and runs tables of unit tests, based on CUnit.
  *
  * Each test file has one table of {sentence, function} through ZK_TEST_SUITE; the executable of a
- * room has one main.c that names its suites with ZK_TEST_MAIN.  The output ends with CUnit's
+ * module has one main.c that names its suites with ZK_TEST_MAIN.  The output ends with CUnit's
  * summary and the exit code is 0 if all passed. */
 #ifndef ZK_TEST_H
 #define ZK_TEST_H

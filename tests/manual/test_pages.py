@@ -60,10 +60,10 @@ def test_user_pages_rarely_link_to_developer_pages():
     assert sum(page.text.count('developing/') for page in users) <= 40
 
 
-def test_the_architecture_has_a_row_for_every_room():
-    rooms = re.findall(r'^zk_room\((\w+)', (ROOT / 'src/CMakeLists.txt').read_text(), re.M)
+def test_the_architecture_has_a_row_for_every_module():
+    modules = re.findall(r'^zk_module\((\w+)', (ROOT / 'src/CMakeLists.txt').read_text(), re.M)
     rows = re.findall(r'^\| `(\w+)` \|', PAGES['docs/developing/architecture.md'].text, re.M)
-    assert sorted(rows) == sorted(rooms)
+    assert sorted(rows) == sorted(modules)
 
 
 def test_commands_are_found_in_each_form():

@@ -17,7 +17,7 @@ HERE = options.TESTS + '/systems'
 
 
 def with_base(build):
-    """The flags for a program of sources of unix/, with the rest of the room base."""
+    """The flags for a program of sources of unix/, with the rest of the module base."""
     apr = run('pkg-config', '--cflags', '--libs', 'apr-1').stdout.split()
     return ['-D_GNU_SOURCE', '-I%s/src' % options.ROOT, build.lib + '/libzk_base.a', *apr, '-lcrypto']
 
@@ -58,9 +58,9 @@ def test_on_any_other_system_a_program_finds_itself_by_its_first_argument(build,
 
 
 @pytest.mark.long
-@pytest.mark.parametrize('room', ['net', 'http', 'client'])  # transport expects a break of an idle socket
+@pytest.mark.parametrize('module', ['net', 'http', 'client'])  # transport expects a break of an idle socket
 @pytest.mark.no_retry('runs unit tests')
-def test_the_loops_work_with_the_results_of_kqueue(build, own_network, room):
+def test_the_loops_work_with_the_results_of_kqueue(build, own_network, module):
     flags = run('pkg-config', '--cflags', 'apr-1').stdout.split()
     library = compile_c(HERE + '/kqueue.c', '-D_GNU_SOURCE', '-shared', '-fPIC', *flags, '-ldl')[0]
-    run(build.program('test_' + room), env=environment(LD_PRELOAD=library, MALLOC_PERTURB_=165), seconds=900)
+    run(build.program('test_' + module), env=environment(LD_PRELOAD=library, MALLOC_PERTURB_=165), seconds=900)

@@ -3,7 +3,7 @@
 
     tests/tidy/tidy.py [CHECKOUT]
 
-Compares each #include with the table of rooms in src/CMakeLists.txt, and checks: no operating system tests
+Compares each #include with the table of modules in src/CMakeLists.txt, and checks: no operating system tests
 outside win/, no banned call, a comment at the top of each file that says what the file does, limits on the length
 of files and lines, no left-over marks, include guards named after their path, a test for each source file
 (covered.py), links between the pages of the manual (pages.py), and its generated lists (docs/generate.py), that
@@ -24,11 +24,11 @@ import type_names
 LINE_MAX = 120
 FILE_LINES_MAX = 900
 
-# Pure rooms: what they may never include of APR.
+# Pure modules: what they may never include of APR.
 PURE = {"auth", "tree", "session", "membership", "zab", "audit", "feed", "replica"}
 IMPURE = ("apr_poll.h", "apr_network_io.h", "apr_file_io.h", "apr_file_info.h", "apr_thread_proc.h",
           "apr_thread_mutex.h", "apr_thread_cond.h", "apr_time.h", "time.h", "stdio.h")
-# plat.h gives access to clocks and files; of the state machine's rooms only auth may use it, for
+# plat.h gives access to clocks and files; of the state machine's modules only auth may use it, for
 # digests.
 PLAT_USERS = {"base", "auth", "store", "archive", "transport", "net", "http", "peer", "admin", "console", "server", "zkserver",
               "client", "cli", "libpaddock", "zkcli", "zktool", "config", "tls", "sasl"}
@@ -56,7 +56,7 @@ STATUS_OF_CALL = re.compile(r"\bAPR_STATUS_IS_\w+\(\s*\w+\s*\(")
 ACT_IN_CONFIG = {"secure_client_address", "election_algorithm", "dynamic_config_file", "peer_type", "standalone_enabled",
                  "admin_port_unification", "admin_client_auth", "archive_keep", "archive_max_age",
                  "log_root_logger", "log_format"}
-# The rooms of a running server in which memory waits, and what shows that it does.
+# The modules of a running server in which memory waits, and what shows that it does.
 BUDGETED = {"zab", "feed", "replica", "transport", "net", "http", "peer", "admin", "console", "server"}
 BOUND_MB_MAX = 8
 BOUND_THE_DISK = {"server/space.h", "server/restore_thread.c"}
@@ -71,11 +71,11 @@ INCLUDE = re.compile(r'^\s*#\s*include\s+([<"])([^>"]+)[>"]')
 CALL = re.compile(r"(?<![\w.>])(%s)\s*\(" % "|".join(BANNED))
 
 
-def rooms(checkout):
-    """{room: rooms it may include} from the zk_room lines."""
+def modules(checkout):
+    """{module: modules it may include} from the zk_module lines."""
     table = {}
     text = (checkout / "src/CMakeLists.txt").read_text()
-    for name, depends in re.findall(r"^zk_room\((\w+)(?:\s+DEPENDS\s+([\w\s]+))?\)", text, re.M):
+    for name, depends in re.findall(r"^zk_module\((\w+)(?:\s+DEPENDS\s+([\w\s]+))?\)", text, re.M):
         table[name] = set(depends.split()) | {name}
     return table
 
@@ -101,7 +101,7 @@ def strip_comments(text):
 class House:
     def __init__(self, checkout):
         self.checkout = checkout
-        self.table = rooms(checkout)
+        self.table = modules(checkout)
         self.findings = {}
         self.product = []  # (path, code without comments)
 
@@ -113,12 +113,12 @@ class House:
         if is_installed(path):
             return
         if parts[0] in ("unix", "win"):
-            room, allowed = parts[0], {"base", "sasl", "zkcli"}
+            module, allowed = parts[0], {"base", "sasl", "zkcli"}
         elif parts[0] == "src" and len(parts) > 2:
-            room = parts[1]
-            allowed = self.table.get(room)
+            module = parts[1]
+            allowed = self.table.get(module)
             if allowed is None:
-                self.say("includes", path, 1, f"room '{room}' is not in src/CMakeLists.txt")
+                self.say("includes", path, 1, f"module '{module}' is not in src/CMakeLists.txt")
                 return
         else:
             return
@@ -132,12 +132,12 @@ class House:
                 if target == name and parts[0] in ("unix", "win"):
                     continue  # a header of the same folder
                 if target not in allowed:
-                    self.say("includes", path, number, f"{room}/ may not include {name}")
-                if name == "base/plat.h" and room not in PLAT_USERS | {"unix", "win"}:
-                    self.say("purity", path, number, f"{room}/ is pure and may not include {name}")
-            elif room in PURE and name in IMPURE:
+                    self.say("includes", path, number, f"{module}/ may not include {name}")
+                if name == "base/plat.h" and module not in PLAT_USERS | {"unix", "win"}:
+                    self.say("purity", path, number, f"{module}/ is pure and may not include {name}")
+            elif module in PURE and name in IMPURE:
                 if not (name == "stdio.h"):
-                    self.say("purity", path, number, f"{room}/ is pure and may not include <{name}>")
+                    self.say("purity", path, number, f"{module}/ is pure and may not include <{name}>")
 
     def check_text(self, path, text, lines):
         code = strip_comments(text)
@@ -199,15 +199,15 @@ class House:
 
     def check_keys(self):
         """Each key of config.def acts, or the table of idle.c names it."""
-        room = self.checkout / "src/config"
-        table = (room / "config.def").read_text()
-        idle = re.findall(r'^    \{"([^"]+)",', (room / "idle.c").read_text(), re.M)
+        module = self.checkout / "src/config"
+        table = (module / "config.def").read_text()
+        idle = re.findall(r'^    \{"([^"]+)",', (module / "idle.c").read_text(), re.M)
         code = "".join((self.checkout / path).read_text(encoding="utf-8", errors="replace")
                        for path in sources(self.checkout)
                        if path.parts[0] in ("src", "unix", "win") and path.parts[:2] != ("src", "config")
                        or path.parts in [("src", "config", name) for name in (
                            "tls.c", "quorum_tls.c", "sasl.c", "quorum_sasl.c", "metrics_provider.c", "digest_users.c")])
-        own = "".join(path.read_text() for path in room.glob("*.c") if path.name not in ("idle.c", "keys.c"))
+        own = "".join(path.read_text() for path in module.glob("*.c") if path.name not in ("idle.c", "keys.c"))
         rows = [(match.start(), match[1], match[2]) for match in re.finditer(
             r'^ZK_CONFIG_\w+\(\s*(?:[A-Z]+,\s*)?"([^"]+)"(?:,\s*([a-z]\w+))?', table, re.M)
             if not match[0].startswith(("ZK_CONFIG_IDLE", "ZK_CONFIG_RENAMED"))]

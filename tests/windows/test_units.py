@@ -1,4 +1,4 @@
-"""Runs the unit tests of each room, built for Windows."""
+"""Runs the unit tests of each module, built for Windows."""
 
 import os
 from pathlib import Path
@@ -13,12 +13,12 @@ ROOMS = sorted({*os.listdir(options.TESTS + '/unit'), 'checksum_zlib', 'gzip_zli
 OPTIONAL = ('http', 'tls')  # built where their libraries are
 
 
-@pytest.mark.parametrize('room', ROOMS)
+@pytest.mark.parametrize('module', ROOMS)
 @pytest.mark.no_retry('runs unit tests')
-def test_the_unit_tests_pass(build, own_network, folder, room):
-    program = build.program('test_' + room)
-    if room in OPTIONAL and not os.path.exists(program):
-        pytest.skip('built without ' + room)
+def test_the_unit_tests_pass(build, own_network, folder, module):
+    program = build.program('test_' + module)
+    if module in OPTIONAL and not os.path.exists(program):
+        pytest.skip('built without ' + module)
     wine.run(program, cwd=folder, merged=True, seconds=wine.SLOW)
 
 

@@ -31,7 +31,7 @@ sed -E -i 's/^typedef +off64_t/typedef off_t/
 formats=-Wformat
 [ "$system" != macos ] || formats=-Wno-format # as in src/cmake/flags.cmake
 
-sources() { # of the room folders: all, or those that can differ
+sources() { # of the module folders: all, or those that can differ
     if [ "$1" = --all ]; then
         printf '%s\n' src/*/*.c
     else

@@ -1,5 +1,5 @@
 /* admin_fixture.c -- creates a replica with clients, unused sockets, and the facts that the admin
- * room reads.
+ * module reads.
  *
  * Frames are built by hand: four fields need no codec. */
 #include "admin_fixture.h"

@@ -1,5 +1,5 @@
 /* admin_fixture.h -- creates a replica with clients, unused sockets, and the facts that the admin
- * room reads.
+ * module reads.
  *
  * Both clocks stay at FIXTURE_WALL_MS and FIXTURE_MONO_MS unless a test moves them; every record is
  * durable at once.  Clients exist in the replica only, so their ports are 0. */

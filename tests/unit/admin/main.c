@@ -1,4 +1,4 @@
-/* main.c -- runs the tests of the room admin, a suite per file. */
+/* main.c -- runs the tests of the module admin, a suite per file. */
 #include "lib/zk_test.h"
 
 extern const zk_test_suite_t suite_command, suite_environment, suite_fourlw, suite_fourlw_dump,

@@ -1,4 +1,4 @@
-/* main.c -- runs the tests of the room audit, a suite per file. */
+/* main.c -- runs the tests of the module audit, a suite per file. */
 #include "lib/zk_test.h"
 
 extern const zk_test_suite_t suite_event, suite_line, suite_writers;

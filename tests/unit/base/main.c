@@ -1,4 +1,4 @@
-/* main.c -- runs the tests of the room base, a suite per file. */
+/* main.c -- runs the tests of the module base, a suite per file. */
 #include "lib/zk_test.h"
 
 extern const zk_test_suite_t suite_arena, suite_blob, suite_buffer, suite_bytes, suite_cgroup,

@@ -1,4 +1,4 @@
-/* main.c -- runs the tests of the room checksum, a suite per file. */
+/* main.c -- runs the tests of the module checksum, a suite per file. */
 #include "lib/zk_test.h"
 
 extern const zk_test_suite_t suite_checksum;

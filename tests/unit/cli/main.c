@@ -1,4 +1,4 @@
-/* main.c -- runs the tests of the room cli, a suite per file. */
+/* main.c -- runs the tests of the module cli, a suite per file. */
 #include "lib/zk_test.h"
 
 extern const zk_test_suite_t suite_auth_file;

@@ -1,4 +1,4 @@
-/* main.c -- runs the tests of the room client, a suite per file. */
+/* main.c -- runs the tests of the module client, a suite per file. */
 #include "lib/zk_test.h"
 
 extern const zk_test_suite_t suite_addresses, suite_lookup, suite_ask, suite_balance, suite_hosts, suite_path,

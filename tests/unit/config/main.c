@@ -1,4 +1,4 @@
-/* main.c -- runs the tests of the room config, a suite per file. */
+/* main.c -- runs the tests of the module config, a suite per file. */
 #include "lib/zk_test.h"
 
 extern const zk_test_suite_t suite_check, suite_compare, suite_config, suite_file, suite_idle,

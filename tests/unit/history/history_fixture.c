@@ -1,4 +1,4 @@
-/* history_fixture.c -- writes logs with known transactions, for the tests of the room history. */
+/* history_fixture.c -- writes logs with known transactions, for the tests of the module history. */
 #include "history_fixture.h"
 
 #include <stdarg.h>

@@ -1,4 +1,4 @@
-/* history_fixture.h -- writes logs with known transactions, for the tests of the room history. */
+/* history_fixture.h -- writes logs with known transactions, for the tests of the module history. */
 #ifndef HISTORY_FIXTURE_H
 #define HISTORY_FIXTURE_H
 

@@ -1,4 +1,4 @@
-/* main.c -- runs the tests of the room history, a suite per file. */
+/* main.c -- runs the tests of the module history, a suite per file. */
 #include "lib/zk_test.h"
 
 extern const zk_test_suite_t suite_files, suite_reader, suite_times, suite_past, suite_change;

@@ -1,4 +1,4 @@
-/* main.c -- runs the tests of the room http, a suite per file. */
+/* main.c -- runs the tests of the module http, a suite per file. */
 #include "lib/zk_test.h"
 
 extern const zk_test_suite_t suite_guard, suite_request, suite_server, suite_exchange;

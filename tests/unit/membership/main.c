@@ -1,4 +1,4 @@
-/* main.c -- runs the tests of the room membership, a suite per file. */
+/* main.c -- runs the tests of the module membership, a suite per file. */
 #include "lib/zk_test.h"
 
 extern const zk_test_suite_t suite_change, suite_client_ports, suite_parse, suite_print, suite_quorum,

@@ -1,4 +1,4 @@
-/* main.c -- runs the tests of the room net, a suite per file. */
+/* main.c -- runs the tests of the module net, a suite per file. */
 #include "lib/zk_test.h"
 
 extern const zk_test_suite_t suite_address, suite_buffers, suite_conn, suite_guest, suite_inside,

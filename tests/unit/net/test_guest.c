@@ -1,4 +1,4 @@
-/* test_guest.c -- tests guests: sockets of other rooms that are polled in the same pass. */
+/* test_guest.c -- tests guests: sockets of other modules that are polled in the same pass. */
 #include <string.h>
 
 #include <apr_network_io.h>

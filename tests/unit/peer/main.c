@@ -1,4 +1,4 @@
-/* main.c -- runs the tests of the room peer, a suite per file. */
+/* main.c -- runs the tests of the module peer, a suite per file. */
 #include "lib/zk_test.h"
 
 extern const zk_test_suite_t suite_hello, suite_packet_scan, suite_snapshot_stream, suite_election,

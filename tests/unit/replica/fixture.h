@@ -1,4 +1,4 @@
-/* fixture.h -- runs one replica with clients, log and disk in memory, for the tests of this room.
+/* fixture.h -- runs one replica with clients, log and disk in memory, for the tests of this module.
  *
  * Each action is carried out at once: bytes are added to inboxes, records to a log in memory,
  * chunks to a snapshot.  Records become durable when the test calls fixture_sync, or at once

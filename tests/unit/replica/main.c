@@ -1,4 +1,4 @@
-/* main.c -- runs the tests of the room replica, a suite per file. */
+/* main.c -- runs the tests of the module replica, a suite per file. */
 #include "lib/zk_test.h"
 
 extern const zk_test_suite_t suite_backups, suite_changes, suite_inbox, suite_clients,

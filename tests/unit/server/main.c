@@ -1,4 +1,4 @@
-/* main.c -- runs the tests of the room server, a suite per file. */
+/* main.c -- runs the tests of the module server, a suite per file. */
 #include "lib/zk_test.h"
 
 extern const zk_test_suite_t suite_create, suite_disk_thread, suite_ensemble, suite_load,

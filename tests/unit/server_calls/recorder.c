@@ -18,7 +18,7 @@
 recorder_t recorder;
 static zk_buffer_t lines;
 
-/* The server only passes on what its pointers to other rooms point to. */
+/* The server only passes on what its pointers to other modules point to. */
 static char somewhere;
 static char elsewhere;
 

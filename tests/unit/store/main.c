@@ -1,4 +1,4 @@
-/* main.c -- runs the tests of the room store, a suite per file. */
+/* main.c -- runs the tests of the module store, a suite per file. */
 #include <string.h>
 
 #include "lib/zk_test.h"

@@ -1,4 +1,4 @@
-/* store_fixture.c -- creates stores, records and snapshots for the tests of the room store. */
+/* store_fixture.c -- creates stores, records and snapshots for the tests of the module store. */
 #include "store_fixture.h"
 
 #include <stdlib.h>

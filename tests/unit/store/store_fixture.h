@@ -1,4 +1,4 @@
-/* store_fixture.h -- creates stores, records and snapshots for the tests of the room store.
+/* store_fixture.h -- creates stores, records and snapshots for the tests of the module store.
  *
  * All paths are below zk_test_dir(), all memory is in zk_test_pool(). */
 #ifndef STORE_FIXTURE_H

@@ -1,4 +1,4 @@
-/* connection.c -- makes certificates and connects two streams through TLS, for the tests of this room. */
+/* connection.c -- makes certificates and connects two streams through TLS, for the tests of this module. */
 #include "connection.h"
 
 #include <stdio.h>

@@ -1,4 +1,4 @@
-/* connection.h -- makes certificates and connects two streams through TLS, for the tests of this room. */
+/* connection.h -- makes certificates and connects two streams through TLS, for the tests of this module. */
 #ifndef ZK_TESTS_TLS_CONNECTION_H
 #define ZK_TESTS_TLS_CONNECTION_H
 

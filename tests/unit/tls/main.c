@@ -1,4 +1,4 @@
-/* main.c -- runs the tests of the room tls, a suite per file. */
+/* main.c -- runs the tests of the module tls, a suite per file. */
 #include "lib/zk_test.h"
 
 extern const zk_test_suite_t suite_tls, suite_names, suite_rules, suite_stores, suite_layer,

@@ -1,4 +1,4 @@
-/* main.c -- runs the tests of the room transport, a suite per file. */
+/* main.c -- runs the tests of the module transport, a suite per file. */
 #include "lib/zk_test.h"
 
 extern const zk_test_suite_t suite_stream, suite_proof, suite_wait, suite_listener, suite_resolver, suite_lookup_cache,

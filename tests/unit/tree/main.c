@@ -1,4 +1,4 @@
-/* main.c -- runs the tests of the room tree, a suite per file. */
+/* main.c -- runs the tests of the module tree, a suite per file. */
 #include "lib/zk_test.h"
 
 extern const zk_test_suite_t suite_cells, suite_body, suite_check, suite_path, suite_digest, suite_acl,

@@ -4,7 +4,7 @@
  * From a new tree on, every digest that the leader wrote into a record must equal ours after that
  * record.  From each of the (fuzzy) snapshots, the rest of the logs must lead to exactly the znodes
  * that the Java server served.  This file reads logs and snapshots itself, in a few lines, because
- * the room tree may not use the store. */
+ * the module tree may not use the store. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

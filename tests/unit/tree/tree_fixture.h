@@ -1,5 +1,5 @@
 /* tree_fixture.h -- creates a tree, applies txns to it, and records its events, for the tests of
- * the room tree. */
+ * the module tree. */
 #ifndef TREE_FIXTURE_H
 #define TREE_FIXTURE_H
 

@@ -1,4 +1,4 @@
-/* main.c -- runs the tests of the room wire, a suite per file. */
+/* main.c -- runs the tests of the module wire, a suite per file. */
 #include "lib/zk_test.h"
 
 extern const zk_test_suite_t suite_code, suite_opcode, suite_codec, suite_frame, suite_multi,

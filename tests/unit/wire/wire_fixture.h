@@ -1,5 +1,5 @@
 /* wire_fixture.h -- creates bytes from hexadecimal text, random records, and an arena that counts,
- * for the tests of the room wire. */
+ * for the tests of the module wire. */
 #ifndef WIRE_FIXTURE_H
 #define WIRE_FIXTURE_H
 

@@ -234,7 +234,7 @@ static void carry_truncate(int64_t sid, int64_t zxid, bool reloads)
     event->is_disk = true;
 }
 
-/* Try to connect to the leader for half a second, as the room peer does. */
+/* Try to connect to the leader for half a second, as the module peer does. */
 static void try_connect(int64_t sid)
 {
     int64_t to = fixture.connects[sid];

@@ -1,4 +1,4 @@
-/* main.c -- runs the tests of the room zab, a suite per file. */
+/* main.c -- runs the tests of the module zab, a suite per file. */
 #include "lib/zk_test.h"
 
 extern const zk_test_suite_t suite_vote, suite_election, suite_zab, suite_packets, suite_learner,

@@ -1,4 +1,4 @@
-/* main.c -- runs the tests of the room zkcli, a suite per file. */
+/* main.c -- runs the tests of the module zkcli, a suite per file. */
 #include "lib/zk_test.h"
 
 extern const zk_test_suite_t suite_words, suite_dialect, suite_print, suite_commands,

@@ -1,4 +1,4 @@
-/* main.c -- runs the tests of the room zktool, a suite per file. */
+/* main.c -- runs the tests of the module zktool, a suite per file. */
 #include "lib/zk_test.h"
 
 extern const zk_test_suite_t suite_tool, suite_txnlog, suite_snapshot, suite_check, suite_cleanup,
