@@ -101,6 +101,11 @@ def test_the_command_of_a_tool_becomes_a_server_that_a_stop_script_finds(launche
     assert 'Options for a JVM have no effect: -' in stop(server)
 
 
+def test_a_jmx_port_is_not_ignored_silently(launcher):
+    server = launcher.start('-Dcom.sun.management.jmxremote.port=9999', QUORUM, launcher.config)
+    assert 'jmxremote.port has no effect' in stop(server)
+
+
 @pytest.mark.parametrize('main', [QUORUM, STANDALONE])
 def test_a_port_and_a_data_directory_replace_the_file(launcher, main):
     data = launcher.home.root / 'other data'
