@@ -4,7 +4,7 @@ import re
 from pathlib import Path
 
 FOLDER = Path(__file__).parent
-NAMES = sorted(path.stem for path in FOLDER.glob('*.txt'))
+NAMES = sorted(path.stem for path in FOLDER.glob('*.txt') if path.name != 'lines.txt')
 STEP = re.compile(r'(\w+) (?:(open)|(\[.*?\])(?: (.*))?|~|(\^C|\^D|enter)|(end)(?: (-?\d+))?)$')
 
 
