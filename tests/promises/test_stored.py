@@ -1,6 +1,6 @@
 """Opens what each release from 35c3186 on stored: data directories, an archive, backups and an export.
 
-tests/golden/README.md says what has to hold for each file. Their configurations name the ports 27900 to 27944.
+The files are in tests/golden. Their configurations name the ports 27900 to 27944.
 """
 
 import json
