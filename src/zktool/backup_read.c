@@ -61,6 +61,8 @@ apr_status_t zk_tool_read_backup(const char *path, int64_t string_bytes_max, con
     rv = open_mapped(&stream, path, compression, pool, note);
     if (rv == APR_SUCCESS)
         rv = zk_snapshot_read_stream(stream, path, string_bytes_max, sink, info, note);
+    if (rv != APR_SUCCESS && note != NULL && strstr(note->text, path) == NULL)
+        zk_note_prefix(note, rv, "'%s'", path);
     apr_pool_destroy(pool);
     return rv;
 }

@@ -9,6 +9,8 @@
 
 #include <apr_strings.h>
 
+#include "zktool/backup_read.h"
+
 #define STRING_BYTES_MAX ((int64_t)1 << 30)
 
 static apr_status_t free_tree(void *data)
@@ -132,7 +134,7 @@ apr_status_t zk_snapshot_tree_read(zk_snapshot_tree_t **tree, const char *path, 
     made->with_data = with_data;
     made->nodes = ZK_MAP_STR_INIT;
     apr_pool_cleanup_register(pool, made, free_tree, apr_pool_cleanup_null);
-    rv = zk_snapshot_read(path, STRING_BYTES_MAX, &sink, &made->info, pool, note);
+    rv = zk_tool_read_backup(path, STRING_BYTES_MAX, &sink, &made->info, pool, note);
     if (rv == APR_SUCCESS && made->root == NULL)
         rv = zk_note(note, ZK_E_CORRUPT, "snapshot '%s' has no root znode", path);
     if (rv != APR_SUCCESS)

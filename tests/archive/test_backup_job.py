@@ -307,6 +307,9 @@ def test_a_renamed_backup_is_recognized_by_its_content(build, zk, out, name, unp
     assert count in zk.fetch(out / name, out / 'copy.gz')
     assert count in run(build.tool, 'recover', '--to', out / 'recovered', out / name).stdout
     run(build.tool, 'restore-backup', out / name, out / 'restored')
+    assert '/zookeeper' in run(build.tool, 'snapshot', out / name).stdout
+    (out / name).write_bytes((out / name).read_bytes()[:-20])
+    assert name in run(build.tool, 'restore-backup', out / name, out / 'truncated', code=1).stderr
 
 
 def assert_listed(zk, directory, *location):
