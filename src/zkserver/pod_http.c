@@ -61,9 +61,11 @@ apr_status_t zk_pod_get(const zk_pod_request_t *request, int *status, const char
         rv = exchange(&stream, request, answer, pool);
     failure = stream.is_open ? apr_pstrdup(pool, zk_stream_failure(&stream)) : NULL;
     zk_stream_close(&stream);
-    if (rv != APR_SUCCESS)
-        return zk_note(note, ZK_E_CLOSED, "%s:%d: %s", request->host, request->port,
-                       failure != NULL ? failure : zk_status_text(rv, reason, sizeof(reason)));
+    if (rv != APR_SUCCESS) {
+        zk_note(note, ZK_E_CLOSED, "%s:%d: %s", request->host, request->port,
+                failure != NULL ? failure : zk_status_text(rv, reason, sizeof(reason)));
+        return APR_STATUS_IS_ECONNREFUSED(rv) ? rv : ZK_E_CLOSED;
+    }
     content = zk_pod_parse_response(answer, status);
     if (content == NULL)
         return zk_note(note, ZK_E_CLOSED, "%s:%d does not answer with HTTP", request->host, request->port);

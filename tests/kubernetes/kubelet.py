@@ -161,7 +161,7 @@ class Pod(threading.Thread):
         self.path = '%s/pods/%s' % (kubelet.path, self.name)
         self.prefix = self.cluster.hosts.prefix(host)
         self.containers, self.volumes = [], {}
-        self.is_ready = self.is_deleted = self.is_lost = self.vanishes = False
+        self.is_ready = self.is_deleted = self.is_lost = self.vanishes = self.has_stopped = False
 
     def report(self, text):
         self.kubelet.faults.append('%s: %s' % (self.name, text))
@@ -254,6 +254,7 @@ class Pod(threading.Thread):
         for container in self.containers:
             container.kill()
         self._drop_address()
+        self.has_stopped = True
         self._finish()
 
     def _finish(self):
@@ -302,6 +303,7 @@ class Kubelet(threading.Thread):
 
     pods     by name, the servers' pods that run
     jobs     the same for the pods of Jobs
+    hidden   by uid, pods that were deleted by force and still run beside their successors
     held     names of pods that are not started
     faults   containers that have ended by themselves, and hooks that have failed
     hooks    (pod, what its log has gained) for each preStop
@@ -313,6 +315,7 @@ class Kubelet(threading.Thread):
         self.cluster, self.namespace, self.path = cluster, namespace, '/api/v1/namespaces/' + namespace
         self.home = Path(cleanup.folder())
         self.pods, self.jobs, self.held, self.faults, self.hooks = {}, {}, set(), [], []
+        self.hidden = {}
         self.names, self.lock, self.halt = {API_NAME: API}, threading.Lock(), threading.Event()
         self._make_root(build)
         self._register_node()
@@ -383,6 +386,8 @@ class Kubelet(threading.Thread):
     def _begin(self, item):
         name = item['metadata']['name']
         free = set(self.cluster.hosts.numbers) - {each.host for each in self._running().values()}
+        if not free:
+            return
         self.cluster.ask('GET', self.path + '/configmaps/kube-root-ca.crt')
         for volume in item['spec']['volumes']:
             if claim := volume.get('persistentVolumeClaim'):
@@ -398,16 +403,21 @@ class Kubelet(threading.Thread):
             self.pods = {**self.pods, name: pod}
 
     def _running(self):
-        return {**self.pods, **self.jobs}
+        return {**self.pods, **self.jobs, **self.hidden}
 
     def run(self):
         while not self.halt.wait(PAUSE):
             self.pods = {name: pod for name, pod in self.pods.items() if pod.is_alive()}
             self.jobs = {name: pod for name, pod in self.jobs.items() if pod.is_alive()}
+            self.hidden = {uid: pod for uid, pod in self.hidden.items() if pod.is_alive()}
             for item in self.cluster.ask('GET', self.path + '/pods')['items']:
                 name, is_deleted = item['metadata']['name'], 'deletionTimestamp' in item['metadata']
                 if pod := self._running().get(name):
-                    if is_deleted and item['metadata']['uid'] == pod.metadata['uid']:
+                    if item['metadata']['uid'] != pod.metadata['uid'] and not pod.has_stopped:
+                        pod.is_deleted = True
+                        self.hidden[pod.metadata['uid']] = pod
+                        self.pods = {key: each for key, each in self.pods.items() if each is not pod}
+                    elif is_deleted and item['metadata']['uid'] == pod.metadata['uid']:
                         pod.is_deleted = True
                 elif name not in self.held and 'nodeName' not in item['spec']:
                     with contextlib.suppress(LookupError):

@@ -4,10 +4,11 @@ import shlex
 
 import pytest
 
+from harness import cleanup
 from harness.processes import run
 from harness.server import role_at
 from harness.waiting import PATIENCE, wait_for
-from kubernetes.cluster import API_NAME, Cluster
+from kubernetes.cluster import API, API_NAME, Cluster
 from kubernetes.release import SET, Release
 from manual.pages import Page
 
@@ -72,21 +73,37 @@ def test_the_log_explains_the_wait_and_the_override_of_the_manual_ends_it(releas
 @pytest.mark.long
 def test_a_pod_that_is_deleted_by_force_stops_waiting(release):
     pod = start_waiting(release)
-    release.hold(0, 2)
     release.kubectl('delete', 'pod', LAST, '--force', '--grace-period=0', '--wait=false')
-    release.wait_for_log(2, 'this pod has lost its access to the API')
-    wait_for(lambda: not pod.is_alive(), 'the end of the pod', 5 * PATIENCE)  # its hook fails, so not `until`
+    # The successor crashes and the hook fails, so `until` would fail too.
+    wait_for(lambda: 'is in use by' in release.log(2), 'the successor to find the volume in use')
+    wait_for(lambda: not pod.is_alive(), 'the end of the pod', 5 * PATIENCE)
+    assert 'this pod has lost its access to the API' in release.log(2)
+    release.hold()
+    wait_for(lambda: sum(each.is_ready for each in release.kubelet.pods.values()) == 3, 'three ready pods', 5 * PATIENCE)
 
 
-def test_an_update_keeps_the_quorum_while_a_broken_pod_is_rejected_or_the_api_is_unreachable(release):
-    load, pod = release.load(), release[2]
+def update_while_pod_0_is_rejected(release):
+    pod = release[2]
     break_pod_0(release)
     release.helm('upgrade', '--reuse-values', '--set', 'podSecurityContext.runAsNonRoot=false')
     release.until(lambda: pod.is_deleted, 'the start of the update')
     release.kubectl('delete', 'pod', SET + '-0')  # Pod Security rejects its successor
     release.until(lambda: release.cluster.ask('GET', release.path)['status']['replicas'] == 2, 'a missing pod')
     await_next_wait(release, pod)
+    return pod
 
+
+@pytest.mark.long
+def test_an_update_keeps_the_quorum_if_a_network_policy_hides_the_port_of_watch(cluster, release):
+    cleanup.at_end(cluster.hosts.heal)
+    for host in cluster.hosts.numbers:
+        cluster.hosts.drop(host, 'ip saddr != %s tcp dport 7001' % API)
+    await_next_wait(release, update_while_pod_0_is_rejected(release))
+
+
+def test_an_update_keeps_the_quorum_while_a_broken_pod_is_rejected_or_the_api_is_unreachable(release):
+    load = release.load()
+    pod = update_while_pod_0_is_rejected(release)
     release.kubelet.unpublish(API_NAME.partition('.')[0])
     release.wait_for_log(2, 'the API of Kubernetes cannot be asked')
     await_next_wait(release, pod)
