@@ -2,6 +2,7 @@
 
 import contextlib
 import lzma
+import re
 import shutil
 import socket
 from pathlib import Path
@@ -25,6 +26,7 @@ ip link set lo up; ip address add %s/24 dev eth0; ip link set eth0 up
 for name in $(ls /first); do
     mkdir /$name && mount -t %s /dev/$name /$name || poweroff -f
     [ -e /$name/zoo.cfg ] || { cp /first/$name/* /$name; sync; }
+    echo FOUND /$name/version-2/snapshot.*
 done
 for name in $(ls /first); do
     (zkserver /$name/zoo.cfg; echo "EXITED with $?") 2>&1 |
@@ -89,9 +91,13 @@ class BareGuest:
             return self.session(port)
         return wait_for(try_once, 'the server at port %d' % port, SECONDS, ignore=OSError)
 
-    def is_taking_a_snapshot(self, port):
-        lines = [line for line in self.console().splitlines() if line.startswith(self.names[port] + ' Snapshot')]
-        return bool(lines) and 'Snapshotting' in lines[-1]
+    def snapshot_in_progress(self, port):
+        """The path that the snapshot will have, or None. The console lags, so the snapshot may have just been completed."""
+        lines = re.findall(r'^%s Snapshot(?:ting: \w+ to (\S+)| taken.*)\s' % self.names[port], self.console(), re.M)
+        return lines and lines[-1] or None
+
+    def snapshots_at_boot(self):
+        return ' '.join(re.findall('^FOUND (.*)', self.console(), re.M)).split()
 
     def cut_the_power(self):
         """The guest's page cache is lost. Clients still receive the responses that were sent, and then the end of the stream."""

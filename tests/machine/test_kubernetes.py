@@ -146,6 +146,7 @@ def override_the_wait_of_a_pod(operator):
     operator.settle(3)
 
 
+@pytest.mark.timeout(2400)  # the first run also builds the guest and the previous image
 def test_the_life_of_a_release(image):
     releases.paddock_image(PREVIOUS)  # before the guest takes the CPU
     operator = Operator(Node())
@@ -158,11 +159,14 @@ def test_the_life_of_a_release(image):
     for procedure in scale_up_and_down, lose_the_volume_of_pod_0:
         procedure(operator)
         load.wait_for_progress(4)
-    load.stop()
+    writer, = load.writers
+    saved, counter = set(writer.certain), writer.counter
     back_up(operator)
-    operator.check(load)
+    load.wait_for_progress(4)
+    operator.check(load.stop())
 
-    load.disconnect()  # a restore expires all sessions
+    load.disconnect()  # a restore expires all sessions, and undoes the writes after the backup
+    writer.possible, writer.certain, writer.counter = writer.possible | writer.certain, saved, counter
     restore(operator)
     operator.check(load, sessions_kept=False)
     override_the_wait_of_a_pod(operator)

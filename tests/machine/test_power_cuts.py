@@ -55,6 +55,8 @@ class Writes:
                 self.is_reconfiguring = False
                 if response.err == w.OK:
                     self.version = version_of(response.body[0])
+                else:
+                    let_pass(0.5)  # so that the cut rarely meets a request that is rejected
 
     def lost(self, client):
         present = ['/' + name for name in client.sync().children('/') if '/' + name in self.values]
@@ -102,13 +104,15 @@ def test_no_acknowledged_write_is_lost(static_server, file_system):
     for port in STANDALONE, MEMBERS[0]:  # so that a snapshot lasts long enough to be interrupted
         guest.connect(port).do_all(w.CREATE, (w.create('/ballast%d' % n, os.urandom(100000)) for n in range(50)), window=2)
 
+    begun, interrupted = [], []
+
     def at_random(start):
         let_pass(random.uniform(0, 2))
 
     def during_a_snapshot_of(port):
         def await_moment(start):
-            wait_for(lambda: not guest.is_taking_a_snapshot(port), 'the end of a snapshot', SECONDS)
-            wait_for(lambda: guest.is_taking_a_snapshot(port), 'the start of a snapshot', SECONDS)
+            wait_for(lambda: not guest.snapshot_in_progress(port), 'the end of a snapshot', SECONDS)
+            begun.append(wait_for(lambda: guest.snapshot_in_progress(port), 'the start of a snapshot', SECONDS))
         return await_moment
 
     def during_a_reconfig(start):
@@ -124,7 +128,13 @@ def test_no_acknowledged_write_is_lost(static_server, file_system):
         assert {port: trees[port].lost(client) for port, client in clients.items()} == dict.fromkeys(trees, [])
         server_list, = {clients[port].get('/zookeeper/config') for port in MEMBERS}
         assert version_of(server_list) >= ensemble.version
+        found = guest.snapshots_at_boot()
+        assert found
+        if begun and (path := begun.pop()) not in found:
+            interrupted.append(path)
         print('acknowledged: %d standalone, %d in the ensemble' % (len(trees[STANDALONE].values), len(ensemble.values)))
+    print('interrupted:', *interrupted)
+    assert len({path.split('/')[1] for path in interrupted}) == 2, 'a snapshot of each kind of server must be interrupted'
 
 
 def test_the_cut_loses_writes_that_were_not_synced(static_server, file_system):
