@@ -9,11 +9,11 @@ from harness import options, wine
 
 pytestmark = [pytest.mark.builds('windows'), pytest.mark.waits]  # for slow refusals
 
-ROOMS = sorted({*os.listdir(options.TESTS + '/unit'), 'checksum_zlib', 'gzip_zlib'} - {'unix'})
+MODULES = sorted({*os.listdir(options.TESTS + '/unit'), 'checksum_zlib', 'gzip_zlib'} - {'unix'})
 OPTIONAL = ('http', 'tls')  # built where their libraries are
 
 
-@pytest.mark.parametrize('module', ROOMS)
+@pytest.mark.parametrize('module', MODULES)
 @pytest.mark.no_retry('runs unit tests')
 def test_the_unit_tests_pass(build, own_network, folder, module):
     program = build.program('test_' + module)
@@ -24,4 +24,4 @@ def test_the_unit_tests_pass(build, own_network, folder, module):
 
 @pytest.mark.no_retry('runs unit tests')
 def test_no_program_of_unit_tests_is_left_out(build):
-    assert {path.stem[len('test_'):] for path in Path(build.bin).glob('test_*.exe')} <= set(ROOMS)
+    assert {path.stem[len('test_'):] for path in Path(build.bin).glob('test_*.exe')} <= set(MODULES)
