@@ -10,7 +10,7 @@ import pytest
 from harness import web
 from harness.waiting import let_pass, wait_for
 from packages.containers import Image
-from packages.pravega import DOMAIN, SETTINGS, Cluster, OwnImage, text_of, voters_in
+from packages.pravega import DOMAIN, SETTINGS, VARIABLES, Cluster, OwnImage, text_of, voters_in
 
 pytestmark = [pytest.mark.packages, pytest.mark.root]
 
@@ -140,6 +140,17 @@ def test_a_volume_that_has_never_had_data_takes_a_new_size(image):
     cluster.crash()
     cluster.configure(1)
     cluster.start().check()
+
+
+def test_a_rolling_update_halts_at_an_empty_pod_that_cannot_join(image):
+    cluster = start_with_data(image, 3)
+    cluster.crash(2)
+    cluster.lose_volume(2)
+    (cluster.conf / 'env.sh').write_text(text_of({**VARIABLES, 'QUORUM_PORT': 2889, 'LEADER_PORT': 3889, 'CLUSTER_SIZE': 3}))
+    pod = cluster.create(2)
+    pod.launch()
+    wait_for(lambda: [pod.exec('zookeeperLive.sh')], 'the server', ignore=AssertionError)
+    assert 'has not joined the ensemble yet' in pod.exec('zookeeperReady.sh', code=1)
 
 
 def test_an_observer_becomes_the_second_voter(image):

@@ -17,6 +17,9 @@ if grep -qx $id <<<"$voters"; then
         is_serving && is_surplus "$last"; then
         client reconfig -remove "$last"
     fi
+    # No pod waits for the last one.  If it were ready without data, a rolling update could empty all other pods too.
+    ((id < last)) || compgen -G '/data/version-2/snapshot.*' >/dev/null || is_serving ||
+        fail 1 "server $id has not joined the ensemble yet"
     say "server $id is a voter"
 elif is_serving; then
     # The operator's own image adds a pod as an observer, which does not count towards the quorum of the new list.
