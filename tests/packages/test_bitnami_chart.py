@@ -136,3 +136,21 @@ def test_a_new_volume_at_datalog_gets_the_logs(pod):
     zoo = pod({'ZOO_DATA_LOG_DIR': '/datalog'}, {'/datalog': volume(USER)}).start()
     Client(zoo).create('/new')
     assert list(zoo.mounts['/datalog'].glob('version-2/log.*'))
+
+
+@pytest.mark.parametrize('has_own_logs', [False, True])
+def test_without_the_chart_the_files_decide_whether_datalog_is_used(pod, folder, has_own_logs):
+    """Release 0.6.0 ignored /datalog, and wrote its own logs beside the snapshots."""
+    unpack(Path(options.TESTS, 'golden/java-3.9/quorum1.tar.gz'), folder)
+    mounts = {DATA: volume(), '/datalog': Path(folder, 'datalog')}
+    shutil.copytree(folder + '/data', mounts[DATA] / 'data')
+    if has_own_logs:
+        shutil.copytree(mounts['/datalog'], mounts[DATA] / 'data', dirs_exist_ok=True)
+    for path in mounts.values():
+        run('chown', '-R', USER, path)
+    zoo = pod({'ZOO_DATA_LOG_DIR': '/datalog', 'ZOO_LOG_LEVEL': 'WARN', 'ZOO_CONF_DIR': CONF}, mounts,
+              ['/docker-entrypoint.sh', 'zkServer.sh', 'start-foreground']).start()
+    assert 'Zxid: 0x200000005' in four_letter(2181, 'srvr', host=zoo.host)
+    Client(zoo).create('/new')
+    assert bool(list(mounts[DATA].glob('data/version-2/log.200000006'))) == has_own_logs
+    assert ('/datalog are not used' in zoo.log()) == has_own_logs

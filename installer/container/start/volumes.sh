@@ -60,8 +60,11 @@ find_volumes() {
     fi
     if [[ $data = "$bitnami" && -d /bitnami ]]; then
         user=bitnami
-        # Bitnami's ZOO_DATA_LOG_DIR=/datalog cannot be told from this image's default, so the volume decides.
-        ! { is_mounted /datalog || has_file /datalog log; } || log=/datalog
+        # Bitnami's ZOO_DATA_LOG_DIR=/datalog cannot be told from this image's default, so the files decide.
+        if has_file /datalog log && [[ ${ZOO_DATA_LOG_DIR:-} = /datalog ]]; then
+            has_file $bitnami log || log=/datalog
+            [[ $log ]] || warn "the transaction logs in /datalog are not used, because $bitnami has its own"
+        fi
     elif [[ $data = "$confluent/data" && -d $confluent ]]; then
         # Without a volume for Confluent's logs they are safer beside the snapshots than in the container.
         [[ ! -d $confluent/log && -d $data ]] || log=$confluent/log

@@ -13,5 +13,7 @@ fi
 if [ -d $home/logs ] && [ "${ZOO_LOG_DIR:-/logs}" = /logs ]; then
     export ZOO_LOG_DIR=$home/logs
 fi
+# The chart always sets this variable, so /datalog is its choice and not the image's default.
+[ "${ZOO_DATA_LOG_DIR:-}" != /datalog ] || export ZOO_DATA_LOG_DIR=/datalog/
 [ "${BITNAMI_DEBUG:-}" != false ] || unset BITNAMI_DEBUG # the chart always sets it
 exec /docker-entrypoint.sh zkServer.sh start-foreground "$@"
