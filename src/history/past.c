@@ -134,7 +134,7 @@ apr_status_t zk_past_load(zk_past_t **past, const zk_history_t *history,
     const zk_store_sink_t sink = {
         .baton = &loading, .session = on_session, .acl = on_acl, .node = on_node};
     zk_past_t *made = loading.past;
-    zk_snapshot_info_t info;
+    zk_snapshot_info_t info = {0};
     apr_status_t rv;
 
     *past = NULL;
