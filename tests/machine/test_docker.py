@@ -26,7 +26,7 @@ _, RUN, EXEC, UP = MANUAL['Build and run']  # the guest has no base image for `d
 def engine(image):
     guest = Guest()
     guest.run('systemctl start docker && docker load', input=image.read_bytes())
-    guest.write('/root/' + COMPOSE, Path(options.ROOT, COMPOSE))
+    guest.write(COMPOSE, Path(options.ROOT, COMPOSE))
     guest.forward(*PORTS)
     return guest
 

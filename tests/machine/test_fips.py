@@ -10,7 +10,7 @@ from machine.guest import SECONDS, Guest
 
 pytestmark = [pytest.mark.machine, pytest.mark.long, pytest.mark.root]
 OPENSSL_CONF = """openssl_conf = init
-.include /root/fipsmodule.cnf
+.include /srv/fipsmodule.cnf
 [init]
 providers = providers
 alg_section = algorithms
@@ -22,18 +22,18 @@ activate = 1
 [algorithms]
 default_properties = fips=yes
 """
-FIPS = 'export OPENSSL_CONF=/root/openssl.cnf; '
-ZOO_CFG = """dataDir=/root/data
+FIPS = 'export OPENSSL_CONF=/srv/openssl.cnf; '
+ZOO_CFG = """dataDir=/srv/data
 secureClientPort=2281
 admin.enableServer=false
 authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider
-ssl.trustStore.location=/root/ca.pem
-ssl.keyStore.location=/root/%s
+ssl.trustStore.location=/srv/ca.pem
+ssl.keyStore.location=/srv/%s
 ssl.keyStore.password=%s
 """
-LOGIN = '-Djava.security.auth.login.config=/root/%s.conf'
-TLS = ('-Dzookeeper.client.secure=true -Dzookeeper.ssl.trustStore.location=/root/ca.pem '
-       '-Dzookeeper.ssl.keyStore.location=/root/client.pem ')
+LOGIN = '-Djava.security.auth.login.config=/srv/%s.conf'
+TLS = ('-Dzookeeper.client.secure=true -Dzookeeper.ssl.trustStore.location=/srv/ca.pem '
+       '-Dzookeeper.ssl.keyStore.location=/srv/client.pem ')
 EXPORT = 'openssl pkcs12 -export -in server.pem -passout pass:a-long-password'
 
 
@@ -45,10 +45,10 @@ def guest(native):
     for program in native.server, native.cli:
         guest.write('/usr/local/bin/' + Path(program).name, Path(program), 0o755)
     for name in 'ca.pem', 'server.pem', 'client.pem':
-        guest.write('/root/' + name, Path(authority.path(name)), 0o600)
+        guest.write('/srv/' + name, Path(authority.path(name)), 0o600)
     for name, text in ('openssl.cnf', OPENSSL_CONF), ('scram.conf', jaas.SCRAM), ('digest.conf', jaas.DIGEST):
-        guest.write('/root/' + name, text, 0o600)
-    guest.run('openssl fipsinstall -module /usr/lib/*/ossl-modules/fips.so -out fipsmodule.cnf && '
+        guest.write('/srv/' + name, text, 0o600)
+    guest.run('cd /srv && openssl fipsinstall -module /usr/lib/*/ossl-modules/fips.so -out fipsmodule.cnf && '
               '{0} -out usual.p12 && {0} -pbmac1_pbkdf2 -out pbmac1.p12 && {0} -legacy -nomac -certpbe PBE-SHA1-RC2-40 -out rc2.p12 && '
               '(openssl pkcs8 -topk8 -v1 PBE-SHA1-3DES -in server.pem -passout pass:a-long-password && '
               'openssl x509 -in server.pem) >3des.pem'.format(EXPORT))
@@ -57,8 +57,8 @@ def guest(native):
 
 
 def check(guest, mode, key_store, password='a-long-password', **arguments):
-    guest.write('/root/zoo.cfg', ZOO_CFG % (key_store, password), 0o600)
-    return guest.run(mode + 'zkserver --check zoo.cfg', merged=True, **arguments)
+    guest.write('/srv/zoo.cfg', ZOO_CFG % (key_store, password), 0o600)
+    return guest.run(mode + 'zkserver --check /srv/zoo.cfg', merged=True, **arguments)
 
 
 @pytest.mark.parametrize('key_store', ['server.pem', 'pbmac1.p12'])
@@ -68,7 +68,7 @@ def test_tls_scram_and_digest_acls_work(guest, key_store):
                          merged=True, **arguments)
 
     check(guest, FIPS, key_store)
-    guest.run('rm -rf data; systemd-run -u server -E OPENSSL_CONF=/root/openssl.cnf zkserver %s /root/zoo.cfg' % (LOGIN % 'scram'))
+    guest.run('rm -rf /srv/data; systemd-run -u server -E OPENSSL_CONF=/srv/openssl.cnf zkserver %s /srv/zoo.cfg' % (LOGIN % 'scram'))
     cleanup.at_end(guest.run, 'systemctl stop server')
     guest.show_on_failure('journalctl -u server')
     wait_for(lambda: 'zookeeper' in zkcli('ls /', code=None), 'the server', SECONDS)
