@@ -3,10 +3,10 @@
 #
 #   unix/test.sh fresh RELEASE [STAGE...]    RELEASE is a code name, such as trixie; by default all stages run
 #
-#   root         creates the system and the user; replaces an earlier system and its builds
+#   root         creates the user and a system with sudo, git and CA certificates; replaces an earlier system and its builds
 #   quickstart   runs unix/quickstart.sh, and creates a znode
 #   test         runs unix/test.sh
-#   deb          builds and installs the Debian packages, creates a znode, and purges the packages
+#   deb          builds and installs the Debian packages, starts the server without systemd, creates a znode, and purges the packages
 #
 # Needs root.  Tests the commit HEAD, and keeps the builds for the next commit.  See docs/developing/fresh-system.md.
 # shellcheck disable=SC2317,SC2016 # stages are called by their names; the user's shell expands its own commands

@@ -1,7 +1,9 @@
 /* plat_acl.c -- reads, edits and writes the access list (DACL) of a file.
  *
  * Facts: Microsoft's "ACE Inheritance Rules", "Automatic Propagation of Inheritable ACEs" and "Order of ACEs in a
- * DACL". */
+ * DACL".  New and existing files inherit entries, including CREATOR OWNER, and entries that deny come first.  A
+ * protected ACL inherits nothing ("DACL for a New Object").  A moved file keeps its ACL ("File security and access
+ * rights").  An administrator can take over another user's file (SetNamedSecurityInfoW, "Privilege Constants"). */
 #include "plat_acl.h"
 
 #include <stddef.h>

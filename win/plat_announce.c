@@ -1,4 +1,6 @@
-/* plat_announce.c -- finds the server of a configuration file by a named event, which every account can see. */
+/* plat_announce.c -- finds the server of a configuration file by a named event, which every account can see.
+ *
+ * Facts: a global event needs no privilege (Microsoft's "Kernel object namespaces"). */
 #include "plat_win.h"
 
 #include "base/plat_windows.h"

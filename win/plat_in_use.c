@@ -8,7 +8,15 @@
  *   has it open, and it was removed          every use of its name        ERROR_ACCESS_DENIED
  *
  * ERROR_ACCESS_DENIED is also the answer to missing rights, for which nobody should wait.  So the last two cases are
- * recognised here, and returned as ERROR_SHARING_VIOLATION. */
+ * recognised here, and returned as ERROR_SHARING_VIOLATION.
+ *
+ * Facts, from Microsoft's pages:
+ *   DeleteFileW, FILE_DISPOSITION_INFORMATION_EX   a deleted open file keeps its name until closed, or loses it at once
+ *   FILE_RENAME_INFORMATION                        an open file cannot be replaced, and its directory cannot be renamed
+ *   CreateFileW                                    an open file can be renamed if every handle shares deletion
+ *   SetEndOfFile                                   a mapped file cannot be truncated
+ *   LockFileEx                                     a locked file can be read only through the handle that locked it
+ *   Dynamic-Link Library Updates                   a loaded DLL can be renamed */
 #include "plat_win.h"
 
 #include "base/plat_in_use.h"

@@ -1,4 +1,7 @@
-/* plat_inspect.c -- asks Windows what `zkserver selftest` checks. */
+/* plat_inspect.c -- asks Windows what `zkserver selftest` checks.
+ *
+ * Facts: ReadEventLogW describes how to read the newest records.  OpenProcess documents the access with which the
+ * self-test kills the process of another account. */
 #include "plat_acl.h"
 
 #include "base/plat_inspect.h"

@@ -5,7 +5,9 @@
  * as five numbers.  The system is asked first; the number is computed only if it does not find the
  * account.
  *
- * Facts: RtlCreateServiceSid. */
+ * Facts: RtlCreateServiceSid.  Only administrators can grant the right to log on (LsaOpenPolicy).  A service's account
+ * owns the files that it creates (Microsoft's "Owner of a New Object").  A service needs no permission on parent
+ * directories ("File security and access rights"). */
 #include "plat_acl.h"
 
 #include "base/plat_service.h"

@@ -4,7 +4,10 @@
  *   HKLM\SYSTEM\CurrentControlSet\Services\EventLog\Application\NAME
  *                                            file with the texts of our events, for the event log
  *
- * The first is removed with the service; plat_win_forget_service removes the second. */
+ * The first is removed with the service; plat_win_forget_service removes the second.
+ *
+ * Facts: Microsoft's "Event Sources" describes the key of a source.  A virtual account can write to the Application
+ * log, because the default of Isolation includes all services ("Eventlog Key"). */
 #include "plat_win.h"
 
 #include "base/plat_service.h"

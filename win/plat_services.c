@@ -2,7 +2,16 @@
  * manager.
  *
  * Facts: the service functions of Windows 7.  Of these, wine does not store recovery actions and
- * does not find virtual accounts; comments say where that matters. */
+ * does not find virtual accounts; comments say where that matters.  Microsoft's pages state the rest:
+ *   CreateServiceW                       virtual and managed accounts take no password, built-in ones an empty one
+ *   LocalService Account                 the manager needs English account names, but lookups return translated ones
+ *   Service Security and Access Rights   only administrators can install services
+ *   SERVICE_SID_INFO                     permissions of NT SERVICE\NAME apply under any account, after a reboot
+ *   SERVICE_FAILURE_ACTIONSW             a killed service is restarted, and the last action repeats
+ *   SERVICE_FAILURE_ACTIONS_FLAG         an exit with an error counts as a failure, after a reboot
+ *   ChangeServiceConfig2W                setting a restart needs SERVICE_START; a scheduled restart cannot be cancelled
+ *   StartServiceW, ControlService        a starting service rejects a stop at first, and can accept it before it runs
+ *   DeleteService                        a deleted service keeps its name while a handle to it is open */
 #include "plat_win.h"
 
 #include "base/plat_service.h"

@@ -1,6 +1,7 @@
 /* plat_sid.c -- finds the numbers (SIDs) of accounts, and tells the trusted from the crowds.
  *
- * Facts: Microsoft's list of well-known SIDs.  Numbers are used because names differ with the system's language. */
+ * Facts: Microsoft's list of well-known SIDs.  Numbers are used because names differ with the system's language.
+ * NetUserGetLocalGroups also recognises an administrator through a domain group. */
 #include "plat_acl.h"
 
 #include <string.h>

@@ -1,4 +1,5 @@
 # Builds an unsigned draft release from a tag.  Untried: see docs/developing/releasing.md.
+# The tag is vVERSION.  The workflow runs the default tests, and all stages of installer/release.sh.
 name: release
 on:
   push:

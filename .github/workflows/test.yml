@@ -1,4 +1,7 @@
 # Tests each change on Linux, Windows and macOS.  Untried: see docs/developing/releasing.md.
+# Debian runs the default and the extended tests.  Other distributions run the README's commands, as a user with sudo.
+# Windows runs the unit tests and the self-test with MinGW-w64 and MSVC, and the README's commands with a new MSYS2.
+# macOS runs the unit tests and the simulator.
 name: test
 on:
   push:

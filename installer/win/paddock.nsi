@@ -46,6 +46,7 @@ RequestExecutionLevel admin
 !define NO_FOLDER "$WINDIR\none\${PRODUCT}" ; without /D; the page of the folder appends its last part to a chosen one
 !define PROGRAMS "Software\Microsoft\Windows\CurrentVersion\Uninstall"
 !define UNINSTALL_KEY "${PROGRAMS}\$Title"
+; The commands for the firewall rule follow Microsoft's KB 947709.
 !define FIREWALL '"$SYSDIR\netsh.exe" advfirewall firewall' ; a bare name is looked for beside the setup first
 !define RULE 'name="$Title coordination service" program="$INSTDIR\bin\zkserver.exe"'
 

@@ -1,5 +1,7 @@
 /* stream.h -- reads and writes the bytes of one connection without waiting.
  *
+ * This module does not poll: net polls for clients and servers in one pass, and client for its own connection.
+ *
  * A stream is a connected socket, and perhaps a layer between that socket and the users of the
  * stream, such as TLS.  Users call the same functions with and without a layer.  A layer needs three
  * things of them:

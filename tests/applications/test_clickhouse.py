@@ -1,5 +1,9 @@
 """Tests that replicas of ClickHouse, which gives up a session with its connection, outlast the loss of the leader,
-and a move by `zktool import`."""
+and a move by `zktool import`.
+
+The test of the import moves two replicas of a ReplicatedMergeTree from ZooKeeper to an ensemble. At the time of the import, one
+replica has yet to fetch a mutation and inserts. Inserts, merges and mutations must then continue without lost or duplicate rows.
+"""
 
 import itertools
 import os

@@ -1,4 +1,14 @@
-"""Tests ClickHouse's current client, as the library chDB has it, with and without keeper.extensions."""
+"""Tests ClickHouse's current client, as the library chDB has it, with and without keeper.extensions.
+
+ClickHouse 26.7.2 uses KeeperMap, generateSerialID and S3Queue in both modes, and creates and drops replicated tables. Rows and
+znodes must be equal with and without the extensions, on a standalone server and on a follower with use_xid_64. Other tests cover
+KeeperMap with <root> and <identity>, and the rejected handshakes.
+
+ClickHouse 26.11.1 uses the same tables on a standalone server. On a follower, it runs transactions with COMMIT and ROLLBACK, and
+the cleanup of their log. Both versions must log the flags that they have read.
+
+With `pytest --long -s`, the tests print the number of ClickHouse's requests with and without the extensions.
+"""
 
 import json
 import re

@@ -262,6 +262,7 @@ def peak_bytes(process):
 @pytest.mark.long
 @pytest.mark.timeout(3600)
 def test_a_million_znodes_take_memory_in_proportion(native, folder):
+    """With `pytest --long -s`, this test prints the peak memory of an import."""
     source = Server(native.server, {'forceSync': 'no', 'snapCount': '100000000'}).start()
     client, peaks = Client(source), []
     for first, last in ((0, 100), (100, 1000)):

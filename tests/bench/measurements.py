@@ -6,6 +6,19 @@ unless a name says otherwise.
 
 One that has `start` is taken in turns: all of its systems are started once, and `measure` loads one of them for a turn.
 That spares a start and a warm-up in each round, and figures that are compared are seconds apart.
+
+Profiles of earlier releases showed what limits each workload:
+
+- Startup.  A logged change takes four times as long as a znode in the snapshot.  Other threads read the files and prepare memory.
+- One request in flight.  Over 80 % of the time is spent in the kernel, in one read and one send.  ioThreads takes over that work.
+- Three servers.  A pipelined write takes about 20 microseconds of CPU time on all servers together: 8 on the leader's main
+  thread, 4 to 5 on each follower's, and the rest on the disk threads.
+- The production ensemble.  OpenSSL takes about a third of a pipelined read, and an eighth of a pipelined write.  At 3,000 requests
+  per second, requests arrive singly, and the kernel takes half of the CPU time, mostly for sends, syncs and wake-ups.
+- Mixed reads and writes.  A read waits for its session's earlier writes.  Responses are therefore sent in smaller batches, and
+  socket calls dominate the main thread's time.
+- Single writes.  Each write takes about 24 context switches on the three servers together.  Six to nine of them are waits for the
+  disk within fdatasync.  On ext4 without a journal, a sync also waits for the inode if the file's time has changed.
 """
 import functools
 import os

@@ -2,6 +2,7 @@
 
     PYTHONPATH=tests /usr/bin/python3 -m bench.tls --server build/bin/zkserver [--seconds 5] [--rounds 3]
 
+TLS is measured with the default ioThreads, and with ioThreads=0.
 All clients show a certificate.  The servers take turns in each round, and the median counts.
 New connections are sessions that are opened one after the other, each with a full handshake.
 """

@@ -140,6 +140,7 @@ def split(kind):
 
 
 def test_two_lists_with_a_majority_each_never_have_two_leaders(ours):
+    """ZooKeeper can elect two leaders after the server list was changed on several servers at once."""
     ensemble, load = split(ours)
     for _ in range(100):
         only_leader(ensemble)

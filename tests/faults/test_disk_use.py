@@ -1,4 +1,8 @@
-"""Tests which files a server keeps, and its warnings about data that a Java server would delete."""
+"""Tests which files a server keeps, and its warnings about data that a Java server would delete.
+
+These tests guard against two known faults of ZooKeeper and similar servers: snapshots of an unchanged tree fill the disk, and
+purging removes the files of another server.
+"""
 
 import pytest
 

@@ -1,4 +1,7 @@
-"""commands.py -- runs the command lines of a table, in their order, in a new folder."""
+"""commands.py -- runs the command lines of a table, in their order, in a new folder.
+
+The test fails if a command exits with another code than in the release.
+"""
 
 import os
 import shlex

@@ -1,4 +1,8 @@
-"""configuration.py -- lists the keys of zoo.cfg in a source tree, and compares them with those of a release."""
+"""configuration.py -- lists the keys of zoo.cfg in a source tree, and compares them with those of a release.
+
+A key has a rule for its value, a source, a default and a range. The test fails if a key is missing, accepts fewer values, or has
+another default.
+"""
 
 import re
 

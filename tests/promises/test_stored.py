@@ -1,6 +1,10 @@
 """Opens what each release from 35c3186 on stored: data directories, an archive, backups and an export.
 
 The files are in tests/golden. Their configurations name the ports 27900 to 27944.
+
+In each NAME.expected.json, `nodes` is the tree that must be served, `history` is what `zktool history` must print, and `changes` is
+what the change feed must send. `at` has a zxid in the archive, and the tree at that zxid. `nextSequential` is the next sequential
+name after an import. The samples `restored` and `imported` exist from 64d13ed on.
 """
 
 import json

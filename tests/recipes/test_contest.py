@@ -1,4 +1,8 @@
-"""Tests that contenders of libpaddock, zkcli, Curator and kazoo never hold one lock together, whatever fails."""
+"""Tests that contenders of libpaddock, zkcli, Curator and kazoo never hold one lock together, whatever fails.
+
+With --long, ten contenders pass the lock at least 1,000 times, on Paddock and on ZooKeeper. Meanwhile, holders and leaders are
+killed, suspended and partitioned.
+"""
 
 import itertools
 

@@ -1,6 +1,9 @@
 """Tests quickstart.cmd and install.cmd with the newest CMake and Ninja for Windows, which build APR and Paddock.
 
 Only pacman and the compiler have a stand-in, forward.c. The libraries of the cross build take the place of MSYS2's.
+
+The scripts run unchanged under wine, in a path with Chinese characters, a space and parentheses. CMake and Ninja come from PyPI.
+The stand-in for the compiler runs the compiler and the binutils of the cross build.
 """
 
 import re

@@ -15,6 +15,16 @@ Environment:
   ZK_OUT        where the .tar.gz and .expected.json go (default: ../java-3.8)
 usage: make_java_data.py [case ...]      (default: all cases; "torn",
        "tornpad" and "flipped" damage copies of "standalone")
+
+The directories were made with these commands:
+  make_java_data.py                    (java-3.8, from the Debian package)
+  ZK_VERSION=3.4.14 ZK_CLASSPATH=... ZK_OUT=java-3.4 make_java_data.py standalone prealloc
+  ZK_VERSION=3.5.10 ZK_CLASSPATH=... ZK_OUT=java-3.5 make_java_data.py standalone
+  ZK_VERSION=3.9.5 ZK_CLASSPATH=... ZK_OUT=java-3.9 make_java_data.py standalone gzip small quorum
+  ZK_PADDOCK=bin/zkserver ZK_VERSION=0.1.0 ZK_OUT=paddock-0.1.0 make_java_data.py standalone gzip small quorum
+
+The snappy snapshots have several blocks. The "prealloc" directory of 3.4 has no
+snapshot. The "quorum" directory of Paddock has no reconfig record.
 """
 import base64, hashlib, io, json, os, re, shutil, signal, socket, subprocess
 import sys, tarfile, tempfile, time
