@@ -7,7 +7,8 @@ from outcomes.player import FILES
 
 
 def files():
-    """Each subset of the groups in FILES is deleted or emptied under a running standalone server. A write and a restart follow."""
+    """Files of a running standalone server are deleted or emptied. A write and a restart follow."""
+    # There is a case for each subset of the groups in FILES.
     run = 'restart 1; await_snapshot 1; write'
     subsets = [subset for size in range(len(FILES)) for subset in combinations(FILES, size + 1)]
     for (directories, layout), how, subset in product({'one-dir': 'plain', 'two-dirs': 'split'}.items(), ('deleted', 'emptied'), subsets):
@@ -79,8 +80,8 @@ def list_changes():
 
 
 def lists():
-    """A static server list changes, one server at a time. After one of the steps, the leader is stopped or killed.
-    The others must serve if they are a quorum. The leader then returns, and the change is completed."""
+    """A static server list changes, one server at a time. After one of the steps, the leader stops and starts again."""
+    # The leader is stopped or killed. The others must serve if they are a quorum. The leader then returns, and the change is completed.
     for name, first, members, steps in list_changes():
         plans = [f'{step}; retire {step[-1]}' if step.startswith('stop') else f'list {step[-1]} {members}; {step}' for step in steps]
         for how, (done, step) in product(('stop', 'kill'), enumerate(steps, 1)):
@@ -89,8 +90,8 @@ def lists():
 
 
 def certificates():
-    """The quorum certificate of one member or of all is renewed without a restart, and the leader is then killed.
-    The cases combine each of the RENEWALS with each kind of trust store in SCHEMES."""
+    """Quorum certificates are renewed without a restart, and the leader crashes."""
+    # The certificate of one member or of all is renewed in each way of RENEWALS, under each kind of trust store in SCHEMES.
     renewed = {'next-follower': '1', 'next-leader': '2', 'all': '123'}
     for scheme, renewal, (who, servers) in product(SCHEMES, RENEWALS, renewed.items()):
         yield f'{scheme} {renewal} {who}', f'plain; secure 123 {scheme}; deploy 123; reissue {servers} {renewal}; kill 3; check'

@@ -82,7 +82,7 @@ static void a_save_that_fails_at_any_step_leaves_the_old_or_the_new_epoch(void)
                         APR_SUCCESS);
         CU_ASSERT(epoch == 6 || (epoch == 5 && rv != APR_SUCCESS));
     }
-    /* A known fault of similar servers is a missing sync of the directory after a create or a rename. */
+    /* A known fault of ZooKeeper or similar servers: no sync of the directory after a create or a rename. */
     CU_ASSERT_EQUAL(n, 7); /* open, write, sync, replace, sync of the directory; then none */
 }
 

@@ -258,7 +258,7 @@ static void a_flipped_bit_in_the_last_record_counts_as_a_torn_tail(void)
     }
 }
 
-/* A known fault of similar servers is to take damage in the middle of a log for a torn tail. */
+/* A known fault of ZooKeeper or similar servers: damage in the middle of a log is taken for a torn tail. */
 static void a_flipped_bit_in_a_middle_record_refuses_the_start_and_changes_nothing(void)
 {
     size_t size;
