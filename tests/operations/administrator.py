@@ -186,7 +186,7 @@ class Administrator(Operator):
         return {**super().client_options(group), 'tls': group[0].tls}
 
     def check(self):
-        """Every member must accept a write, and serve all writes."""
+        """Requires a good end: every member must accept a write, and serve all writes. It also follows the last step."""
         def attempt():
             if not self.is_settled():
                 return False
@@ -220,7 +220,8 @@ class Administrator(Operator):
         return name
 
     def write(self):
-        """Writes through one server, and lets the others store the write. In a `purged` layout, the logs then lack it."""
+        """Requires service. Writes through one server, and lets the others store the write.
+        In a `purged` layout, the logs then lack it."""
         def attempt():
             serving = [host for host in self.expected() if host.role()]
             return serving and self.create(self.random.choice(serving), updates)
@@ -240,7 +241,7 @@ class Administrator(Operator):
             host.shell.delete(old + [log for log in logs if zxid_of(log) <= zxid_of(snapshots[len(old)])][:-1])
 
     def read(self):
-        """Opens and closes a session, and changes no znode."""
+        """Requires service. Opens and closes a session, and changes no znode."""
         self.insist(lambda: any(self.observe([host]) for host in self.leaders()))
 
     def flood(self, hosts):
@@ -257,6 +258,7 @@ class Administrator(Operator):
         self.kill(hosts)
 
     def mark(self):
+        """Remembers the writes that `forget` keeps."""
         self.marked = set(self.required)
 
     def forget(self):
@@ -286,6 +288,7 @@ class Administrator(Operator):
             self.briefly(lambda: not host.alive() or host.role() or 'Refusal: ' in host.srvr())
 
     def stop(self, hosts, is_kill=False):
+        """A stopped member need not serve."""
         self.stopped.update(hosts)
         if self.crashed in hosts:
             self.crashed = None
@@ -311,13 +314,15 @@ class Administrator(Operator):
             self.crashed = host
 
     def revive(self):
+        """Starts the server that `crash` has killed, without waiting for the end of the next step."""
         host, self.crashed = self.crashed, None
         if host and not host.alive():
             host.boot(is_alone=False)
             self.await_start(host)
 
     def use(self, hosts, release):
-        """Selects the binary for the next start. For ZooKeeper, all three are the same."""
+        """Selects the binary for the next start: `zookeeper`, the `previous` release or the `current` build.
+        For ZooKeeper, all three are the same."""
         for host in hosts if not self.is_java else []:
             host.kind = releases.paddock_server(RELEASES[-1]) if release == 'previous' else {
                 'zookeeper': JAVA, 'current': self.kind}[release]
@@ -365,6 +370,7 @@ class Administrator(Operator):
             host.set_list(sorted(listed, key=lambda each: each.sid))
 
     def reconfig(self, voters):
+        """Changes the list to VOTERS at run time."""
         def attempt():
             for leader in self.leaders():
                 with Client(leader, **self.client_options([leader])) as client:
@@ -387,6 +393,7 @@ class Administrator(Operator):
     # ---- files
 
     def delete(self, hosts, pattern):
+        """Deletes the files that match PATTERN."""
         for host in hosts:
             host.shell.delete([file for file in host.files() if file.match(pattern)])
 
@@ -437,13 +444,15 @@ class Administrator(Operator):
             let_pass(RELOAD_SECONDS)
 
     def trust(self, hosts, *authorities):
+        """Replaces the trust store with one that has these AUTHORITIES."""
         self.install(hosts, 'trust.pem', *(self.authority(name).path(name + '.pem') for name in authorities))
 
     def renew(self, hosts, authority, usage=''):
+        """Replaces the certificate with one from AUTHORITY, optionally restricted to USAGE."""
         self.install(hosts, 'key.pem', self.authority(authority).issue('member', '/CN=member', certificates.HERE, usage=usage))
 
     def tls_only(self, hosts):
-        """Turns the plaintext port off as in ZooKeeper 3.8, with clientPort=0."""
+        """Opens a TLS port, and turns the plaintext port off as in ZooKeeper 3.8, with clientPort=0."""
         authority = self.authority('old')
         authority.issue('server', '/CN=server', certificates.HERE)
         for host in hosts:

@@ -71,9 +71,11 @@ class Operator:
         self.kill(self.machines)
 
     def tier1(self):
+        """Selects the checks of tier 1, in which the servers need no help."""
         self.tier = 1
 
     def tier2(self):
+        """Selects the checks of tier 2. A plan begins with these checks."""
         self.tier = 2
 
     def tier3(self):
@@ -136,6 +138,7 @@ class Operator:
             wait_for(lambda: not machine.alive() or machine.srvr(), f'{machine} to respond or exit')
 
     def alone(self, machines):
+        """Starts a member without its server.N lines."""
         self.stop(machines)
         self.start(machines, is_alone=True)
 
@@ -161,7 +164,7 @@ class Operator:
         self.stop(machines, is_kill=True)
 
     def elect(self):
-        """Begins a new epoch without a restart."""
+        """Makes the leader hand over, which begins a new epoch without a restart."""
         self.serving()
         for machine in [machine for machine in self.members() if machine.role() == 'leader' and not self.is_java]:
             self.run(self.build.server, 'handover', machine.config_path, code=None)
@@ -218,6 +221,7 @@ class Operator:
                 raise Finding(f'{group[0]} has stopped serving: {error}') from error
 
     def read(self):
+        """Reads from the servers that are in service."""
         for group in self.serving():
             with self.requests(group):
                 self.observe(group)
@@ -232,6 +236,7 @@ class Operator:
                 client.end_session()
 
     def write(self, machines=None):
+        """Writes through the servers that are in service."""
         for group in self.serving():
             if machines is None or set(machines) & set(group):
                 wait_for(lambda: self.try_write(group), 'a write on servers that must acknowledge it', self.timeout)
@@ -305,6 +310,8 @@ class Operator:
         self.stop([machine for machine in machines if machine.is_windows])
 
     def empty(self, machines, part, what):
+        """Deletes WHAT: the `directory` version-2, its `parent`, its `files`, or only its `data-files`.
+        Data files are logs and snapshots, including a snapshot in progress."""
         self.mount([machine for machine in machines if machine.volumes and not machine.unmounted])
         for machine in machines:
             with machine.frozen():
@@ -315,7 +322,7 @@ class Operator:
             self.replace(machine, Data() if is_empty else Data(set(), machine.data.possible, part == 'log'))
 
     def hide(self, machines, part):
-        """Leaves an empty mount point in place of a volume."""
+        """Leaves an empty mount point in place of a volume, as a failed mount does."""
         self.release_directories(machines)
         for machine in (machine for machine in machines if not machine.volumes):
             with machine.frozen():
@@ -337,7 +344,7 @@ class Operator:
             machine.volumes, machine.unmounted = {}, None
 
     def move(self, machines, part, what):
-        """Moves a directory, and changes zoo.cfg for the next start."""
+        """Moves WHAT, the `directory` version-2 or its `parent`, and changes zoo.cfg for the next start."""
         self.release_directories(machines)
         for machine in machines:
             with machine.frozen():
@@ -378,6 +385,7 @@ class Operator:
                     os.chown(file, os.getuid(), -1)
 
     def unlink(self, machines):
+        """Deletes the backup that `link` has taken."""
         for machine in machines:
             while machine.links:
                 machine.links.pop().unlink()
@@ -449,6 +457,7 @@ class Operator:
                     self.reduce(machine.data, remainder)
 
     def keep_newest(self, machines, count):
+        """Deletes all but the newest COUNT logs and the newest COUNT snapshots."""
         self.clean(machines, lambda machine: machine.logs()[:-int(count)] + machine.snapshots()[:-int(count)])
 
     def expire(self, machines, steps):
@@ -475,7 +484,8 @@ class Operator:
     # ---- the end of a round
 
     def force(self, machines, others):
-        """Continues on one member. The OTHERS, `emptied` or `unchanged`, return too early with their usual zoo.cfg."""
+        """Runs force-new-ensemble on one member. The OTHERS, `emptied` or `unchanged`, return too early with their usual zoo.cfg.
+        The step then restarts the survivor, and checks for a second leader."""
         self.settle()
         survivor, name = machines[0], f'w{len(self.times)}-9-0'
         lost = [machine for machine in self.machines if machine is not survivor]
@@ -506,14 +516,15 @@ class Operator:
             raise Finding('two servers lead')
 
     def rescue(self):
-        """Follows the manual after an accident with running servers. That must keep every acknowledged write."""
+        """Follows the manual for running servers that have lost their directory, beginning with a backup.
+        That must keep every acknowledged write."""
         if not self.is_java:
             self.write()
             advice.rescue(self)
             self.ledger.required |= self.ledger.acknowledged
 
     def settle(self):
-        """Mounts all volumes, starts all servers, follows their advice until all serve, and checks what they serve."""
+        """Ends a round: mounts all volumes, starts all servers, follows their advice until all serve, and checks what they serve."""
         def advance():
             for machine in (machine for machine in self.machines if not machine.role()):
                 if self.is_java:

@@ -1,7 +1,15 @@
 /* client.c -- calls paddock/recipes.h as the lines of its input say, and answers each with a line.
  *
- *     recipes_client SERVERS TIMEOUT_MS                     lines; README.md lists them
- *     recipes_client SERVERS TIMEOUT_MS PATH FOLDER NAME    contends for the lock PATH, as contest.py describes */
+ *     recipes_client SERVERS TIMEOUT_MS                     reads the lines below
+ *     recipes_client SERVERS TIMEOUT_MS PATH FOLDER NAME    contends for the lock PATH, as contest.py describes
+ *
+ * Each response is the result of the line's call, as a number.  The lines are:
+ *   one lock        open KIND PATH NAME [private], acquire MS, token, remaining, lost MS, release, leader PATH
+ *                   begin acquires the lock on another thread, and end waits for that thread
+ *   six threads     threads PATH ROUNDS; they take turns, and the response counts their overlaps
+ *   groups          join PATH NAME DATA [MS], leave PATH NAME [MS]
+ *   one cache       cache PATH BYTES, wait MS, tree PATH, uncache, forget-cache; events go to standard error
+ *   zoo_add_auth    login USER:PASSWORD */
 #include <inttypes.h>
 #include <stdatomic.h>
 #include <stdio.h>
