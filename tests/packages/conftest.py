@@ -30,3 +30,12 @@ def archive(pytestconfig):
     for path in folder.glob('paddock-*-linux-*.tar.gz'):
         return path
     pytest.skip('there is no archive in %s: run installer/archive/build.sh' % folder)
+
+
+@pytest.fixture(scope='session')
+def image_layout(pytestconfig):
+    """The directory that has the image in the OCI layout."""
+    layout = Path(pytestconfig.getoption('builds'), 'image/oci').absolute()
+    if not layout.exists():
+        pytest.skip('there is no image in %s: run installer/container/build.sh' % layout.parent)
+    return layout

@@ -1,7 +1,6 @@
 """Tests the commands and exit codes that Altinity's ZooKeeper manifests expect of the image."""
 
 import re
-from pathlib import Path
 
 import pytest
 
@@ -16,12 +15,9 @@ CONFIG = 'dataDir=/own\nstandaloneEnabled=false\nreconfigEnabled=true\nskipACL=y
 
 
 @pytest.fixture(scope='module')
-def pod(pytestconfig):
+def pod(image_layout):
     """Makes a Container as the manifests do: a script replaces the entry point, and stays the first process."""
-    layout = Path(pytestconfig.getoption('builds'), 'image/oci').absolute()
-    if not layout.exists():
-        pytest.skip('there is no image in %s: run installer/container/build.sh' % layout.parent)
-    image, hosts = Image(layout), Hosts(1)
+    image, hosts = Image(image_layout), Hosts(1)
     image.config['Entrypoint'] = []
 
     def make(script='zkServer.sh --config /own start-foreground\nexit', user=0):

@@ -30,12 +30,9 @@ OWN_FILE = 'dataDir=/bitnami/zookeeper/data\nclientPort=2000\n'
 
 
 @pytest.fixture(scope='module')
-def pod(pytestconfig):
+def pod(image_layout):
     """Makes a Container as the chart does: its command replaces the entry point, and its root is read-only."""
-    layout = Path(pytestconfig.getoption('builds'), 'image/oci').absolute()
-    if not layout.exists():
-        pytest.skip('there is no image in %s: run installer/container/build.sh' % layout.parent)
-    image, hosts = Image(layout), Hosts(2)
+    image, hosts = Image(image_layout), Hosts(2)
     image.config['Entrypoint'] = []
 
     def make(variables=None, mounts=None, command=('/entrypoint.sh', '/run.sh')):

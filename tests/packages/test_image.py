@@ -30,11 +30,8 @@ SHOW = ['sh', '-c', 'cat "${ZOOCFG:-/conf/zoo.cfg}"; echo "myid=$(cat "$ZOO_DATA
 
 
 @pytest.fixture(scope='module')
-def built(pytestconfig):
-    folder = Path(pytestconfig.getoption('builds'), 'image').absolute()
-    if not (folder / 'oci').exists():
-        pytest.skip('there is no image in %s: run installer/container/build.sh' % folder)
-    return folder
+def built(image_layout):
+    return image_layout.parent
 
 
 @pytest.fixture(scope='module')

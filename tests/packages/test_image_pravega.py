@@ -16,11 +16,8 @@ pytestmark = [pytest.mark.packages, pytest.mark.root]
 
 
 @pytest.fixture(scope='module')
-def image(pytestconfig):
-    layout = Path(pytestconfig.getoption('builds'), 'image/oci').absolute()
-    if not layout.exists():
-        pytest.skip('there is no image in %s: run installer/container/build.sh' % layout.parent)
-    return Image(layout)
+def image(image_layout):
+    return Image(image_layout)
 
 
 def start_with_data(image, size, **arguments):
