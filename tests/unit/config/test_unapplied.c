@@ -124,6 +124,19 @@ static void other_properties_without_effect_cause_a_warning(void)
     CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "no effect"), 4);
 }
 
+static void properties_of_java_libraries_are_reported(void)
+{
+    CU_ASSERT_EQUAL(load_with("-Dlog4j.configuration=file:a -Dlog4j.configurationFile=b -Dlog4j2.configurationFile=c "
+                              "-Dlogback.configurationFile=d -Dlog4j2.is.webapp=false",
+                              ""),
+                    APR_SUCCESS);
+    CU_ASSERT_EQUAL(config_logged(ZK_LOG_INFO, "has no effect; use the settings log.level"), 4);
+    CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "no effect"), 0);
+    CU_ASSERT_EQUAL(load_with("-Djava.security.properties=a -Dcom.sun.management.jmxremote.port=1", ""), APR_SUCCESS);
+    CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "if that file restricts TLS"), 1);
+    CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "jmxremote.port has no effect"), 1);
+}
+
 static void a_protection_in_a_script_that_was_not_read_is_refused(void)
 {
     static const char script[] = "# -Dzookeeper.ssl.crl=true\n"
@@ -150,6 +163,7 @@ static const zk_test_t tests[] = {
     {"a mistake that admits nobody causes a warning", a_mistake_that_admits_nobody_causes_a_warning},
     {"other properties without effect cause a warning",
      other_properties_without_effect_cause_a_warning},
+    {"properties of Java libraries are reported", properties_of_java_libraries_are_reported},
     {"a protection in a script that was not read is refused",
      a_protection_in_a_script_that_was_not_read_is_refused},
     {NULL, NULL}};
