@@ -11,7 +11,7 @@ from conformance.golden_files import unpack
 from harness import options
 from harness.client import Client
 from harness.network import Hosts
-from harness.processes import run
+from harness.processes import run, wait_for_exit
 from harness.server import four_letter
 from harness.waiting import wait_for
 from packages.containers import Container, Image, volume
@@ -135,19 +135,42 @@ def test_a_new_volume_at_datalog_gets_the_logs(pod):
     assert list(zoo.mounts['/datalog'].glob('version-2/log.*'))
 
 
-@pytest.mark.parametrize('has_own_logs', [False, True])
-def test_without_the_chart_the_files_decide_whether_datalog_is_used(pod, folder, has_own_logs):
-    """Release 0.6.0 ignored /datalog, and wrote its own logs beside the snapshots."""
-    unpack(Path(options.TESTS, 'golden/java-3.9/quorum1.tar.gz'), folder)
-    mounts = {DATA: volume(), '/datalog': Path(folder, 'datalog')}
-    shutil.copytree(folder + '/data', mounts[DATA] / 'data')
-    if has_own_logs:
-        shutil.copytree(mounts['/datalog'], mounts[DATA] / 'data', dirs_exist_ok=True)
+def without_the_chart(pod, mounts):
     for path in mounts.values():
         run('chown', '-R', USER, path)
-    zoo = pod({'ZOO_DATA_LOG_DIR': '/datalog', 'ZOO_LOG_LEVEL': 'WARN', 'ZOO_CONF_DIR': CONF}, mounts,
-              ['/docker-entrypoint.sh', 'zkServer.sh', 'start-foreground']).start()
+    return pod({'ZOO_DATA_LOG_DIR': '/datalog', 'ZOO_LOG_LEVEL': 'WARN', 'ZOO_CONF_DIR': CONF}, mounts,
+               ['/docker-entrypoint.sh', 'zkServer.sh', 'start-foreground'])
+
+
+@pytest.fixture
+def snapshots(folder):
+    """A volume with ZooKeeper's snapshots. Their logs are in the subdirectory datalog of FOLDER."""
+    unpack(Path(options.TESTS, 'golden/java-3.9/quorum1.tar.gz'), folder)
+    data = volume()
+    shutil.copytree(folder + '/data', data / 'data')
+    return data
+
+
+@pytest.mark.parametrize('has_own_logs', [False, True])
+def test_without_the_chart_the_files_decide_whether_datalog_is_used(pod, folder, snapshots, has_own_logs):
+    """Release 0.6.0 ignored /datalog, and wrote its own logs beside the snapshots."""
+    logs = Path(folder, 'datalog')
+    if has_own_logs:
+        shutil.copytree(logs, snapshots / 'data', dirs_exist_ok=True)
+    zoo = without_the_chart(pod, {DATA: snapshots, '/datalog': logs}).start()
     assert 'Zxid: 0x200000005' in four_letter(2181, 'srvr', host=zoo.host)
     Client(zoo).create('/new')
-    assert bool(list(mounts[DATA].glob('data/version-2/log.200000006'))) == has_own_logs
-    assert ('/datalog are not used' in zoo.log()) == has_own_logs
+    assert bool(list(snapshots.glob('data/version-2/log.200000006'))) == has_own_logs
+    assert ('/datalog is not used' in zoo.log()) == has_own_logs
+
+
+def test_without_the_chart_snapshots_are_not_served_with_an_empty_datalog(pod, snapshots):
+    zoo = without_the_chart(pod, {DATA: snapshots, '/datalog': volume()}).launch()
+    assert wait_for_exit(zoo.process) == 3
+    assert 'has snapshots but no transaction logs' in zoo.log()
+
+
+def test_without_the_chart_a_new_volume_at_datalog_gets_the_logs(pod):
+    zoo = without_the_chart(pod, {DATA: volume(), '/datalog': volume()}).start()
+    Client(zoo).create('/new')
+    assert list(zoo.mounts['/datalog'].glob('version-2/log.*'))

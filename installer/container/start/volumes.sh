@@ -60,10 +60,10 @@ find_volumes() {
     fi
     if [[ $data = "$bitnami" && -d /bitnami ]]; then
         user=bitnami
-        # Bitnami's ZOO_DATA_LOG_DIR=/datalog cannot be told from this image's default, so the files decide.
-        if has_file /datalog log && [[ ${ZOO_DATA_LOG_DIR:-} = /datalog ]]; then
+        # Bitnami's ZOO_DATA_LOG_DIR=/datalog cannot be told from this image's default, so the volumes decide.
+        if { is_mounted /datalog || has_file /datalog log; } && [[ ${ZOO_DATA_LOG_DIR:-} = /datalog ]]; then
             has_file $bitnami log || log=/datalog
-            [[ $log ]] || warn "the transaction logs in /datalog are not used, because $bitnami has its own"
+            [[ $log ]] || warn "/datalog is not used: the transaction logs are in $bitnami/version-2"
         fi
     elif [[ $data = "$confluent/data" && -d $confluent ]]; then
         # Without a volume for Confluent's logs they are safer beside the snapshots than in the container.
