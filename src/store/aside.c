@@ -191,8 +191,11 @@ apr_status_t zk_store_finish_install(zk_store_t *store, apr_pool_t *scratch, zk_
     zk_needed_forget(store);
     is_kept = file.zxid > 0 && is_standalone_data(store, scratch);
     rv = zk_store_put_aside(store, INT64_MAX, is_kept ? ZK_STORE_UNMERGED : ZK_STORE_SUPERSEDED, &count, scratch, note);
-    if (is_kept)
+    if (is_kept) {
         atomic_store(&store->has_unmerged, true);
+        zk_warn("The leader's data replaces this server's data from a standalone run, which is kept in the files "
+                "*" ZK_STORE_UNMERGED);
+    }
     if (rv == APR_SUCCESS)
         rv = rename_durably(store, file.path, name, scratch, note);
     if (rv == APR_SUCCESS)

@@ -96,6 +96,7 @@ def test_earlier_copies_follow_the_original_that_has_purged_its_logs(ours, copie
 
     kept = list(files_of(ensemble[2]).glob('*.unmerged'))
     assert any(b'/app' in file.read_bytes() for file in kept)
+    ensemble[2].wait_for_log("replaces this server's data from a standalone run")
     wait_for(is_reported, 'the note')
     for file in kept + list(files_of(ensemble[3]).glob('*.unmerged')):
         file.unlink()
