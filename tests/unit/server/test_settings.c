@@ -1,4 +1,4 @@
-/* test_settings.c -- tests which options the server gives to each room for a configuration. */
+/* test_settings.c -- tests which options the server gives to each module for a configuration. */
 #include "lib/zk_test.h"
 
 #include <string.h>
