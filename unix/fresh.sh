@@ -46,14 +46,10 @@ stage_root() {
 }
 
 # The quick start also succeeds if another server has the port, and this stage must not write to that server.
-# The default server listens on all addresses.  The run that needs the network therefore gets a configuration for loopback.
 stage_quickstart() {
     [ -z "$(ss -Hltn 'sport = 2181')" ] || fail "port 2181 is in use on this machine"
     update_clone
-    as_user 'mkdir -p build/conf
-        printf "%s\n" "# Written by unix/quickstart.sh for port 2181." "dataDir=$HOME/.local/state/paddock/data-2181" \
-            clientPort=2181 clientPortAddress=127.0.0.1 >build/conf/zoo.cfg
-        unix/quickstart.sh
+    as_user 'unix/quickstart.sh
         build/bin/zkserver stop'
     as_user 'rm -rf ~/.local/state/paddock build/conf
         unix/quickstart.sh | tee ~/quickstart.out

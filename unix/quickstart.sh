@@ -102,7 +102,9 @@ is_new=false
 if [ ! -e "$config" ]; then
     is_new=true
     mkdir -p "$conf"
-    printf '%s\n' "$header" "dataDir=$data" "clientPort=$port" maxClientCnxns=0 initLimit=10 syncLimit=5 >"$config"
+    (umask 077 && mkdir -p "$data")
+    printf '%s\n' "$header" "dataDir=$data" "clientPort=$port" clientPortAddress=127.0.0.1 listenOnIPv6Loopback=true \
+        maxClientCnxns=0 initLimit=10 syncLimit=5 >"$config"
 fi
 
 # Prints WORD so that it can be pasted into a shell.
@@ -149,12 +151,20 @@ if "$zkserver" live "$config" >/dev/null 2>&1; then
 elif ZOO_LOG_FILE=$log "$zkserver" start "$config"; then
     printf '\nPaddock is serving on port %s of %s\n' "$port" "${address:-all addresses of this machine}"
     printf '  %-8s%s\n' console "$(describe_console)" config "$config" data "$data" log "$log"
-    [ -n "$address" ] || cat <<EOF
+    case $address in
+    127.0.0.1) cat <<EOF ;;
 
-By default, anyone who can reach that port can read and write. To accept only local clients:
+Only clients on this machine can connect. To let anyone who can reach the port read and write:
+  sed -i.old /^clientPortAddress=/d $(quote "$config")
+  $restart_command
+EOF
+    '') cat <<EOF ;;
+
+Anyone who can reach that port can read and write. To accept only local clients:
   echo clientPortAddress=127.0.0.1 >>$(quote "$config")
   $restart_command
 EOF
+    esac
 else
     ! "$is_new" || rm "$config"
     echo "The server did not start. If its port is in use, choose another one: $(quote "$0") PORT" >&2

@@ -41,15 +41,25 @@ if errorlevel 1 goto end
 set "IS_NEW="
 if not exist %CONFIG% set "IS_NEW=1"
 if defined IS_NEW build\bin\zksetup.exe configure "%CONFIG_HOME%" %PORT% "%STATE%\data"
+if defined IS_NEW if exist %CONFIG% (
+    >>%CONFIG% echo clientPortAddress=127.0.0.1
+    >>%CONFIG% echo listenOnIPv6Loopback=true
+)
 build\bin\zkserver.exe start %CONFIG%
 if "%ERRORLEVEL%"=="0" goto serving
 if defined IS_NEW del %CONFIG%
 goto end
 
 :serving
+set "ADDRESS=all addresses of this machine"
+for /f "tokens=1,2 delims==" %%a in (%CONFIG%) do if "%%a"=="clientPortAddress" set "ADDRESS=%%b"
 echo.
-echo Paddock is serving on 127.0.0.1:%PORT%, and on the other addresses of this machine.
+echo Paddock is serving on port %PORT% of %ADDRESS%.
 echo Its configuration is %CONFIG%, and its data and logs are in "%STATE%"
+if "%ADDRESS%"=="127.0.0.1" (
+    echo Only clients on this machine can connect. To let anyone who can reach the port read and write,
+    echo remove clientPortAddress from the configuration, and restart the server.
+)
 echo.
 echo Connect with any ZooKeeper client, or from cmd or PowerShell:
 echo   pushd "%CD%"

@@ -158,6 +158,8 @@ void zk_config_say_idle(zk_config_t *config)
     static const char prefix[] = ZK_CONFIG_PROPERTY_PREFIX;
     int i;
 
+    if (config->client_ipv6_loopback && config->client_port < 0)
+        zk_config_say(config, ZK_LOG_WARN, "listenOnIPv6Loopback has no effect without clientPort");
     for (i = 0; i < config->entries->nelts; i++) {
         const zk_property_t *entry = &APR_ARRAY_IDX(config->entries, i, zk_property_t);
         const config_key_t *row = zk_config_key_find(entry->key);

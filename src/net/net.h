@@ -77,7 +77,11 @@ apr_status_t zk_net_create(zk_net_t **net, const zk_net_options_t *options,
 apr_status_t zk_net_listen(zk_net_t *net, const char *host, uint16_t port, int backlog,
                            const zk_layer_t *layer, uint16_t *bound_port, zk_note_t *note);
 
-/* Stop accepting at port NUMBER, as *BOUND_PORT gave it. */
+/* Make the port that zk_net_listen opened last listen on ::1 too.  Does nothing on a machine without that address.  If
+ * another socket has the port there, local clients would reach that socket: the call fails, and closes the port. */
+apr_status_t zk_net_add_ipv6_loopback(zk_net_t *net, int backlog, zk_note_t *note);
+
+/* Stop accepting at port NUMBER, as *BOUND_PORT gave it, on each of its addresses. */
 void zk_net_close_port(zk_net_t *net, uint16_t number);
 
 /* Stop accepting (shutdown). */

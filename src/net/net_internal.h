@@ -186,6 +186,7 @@ typedef struct zk_net_port {
     uint16_t number;
     bool has_handshake;
     bool registered;
+    bool is_additional; /* a second address of the port `next` */
     struct zk_net_port *next;
 } zk_net_port_t;
 

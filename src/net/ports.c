@@ -16,6 +16,7 @@
 
 #include "base/host.h"
 #include "base/log.h"
+#include "base/plat.h"
 #include "transport/socket.h"
 
 static apr_status_t watch_port(zk_net_t *net, zk_net_port_t *port, bool on)
@@ -30,20 +31,15 @@ static apr_status_t watch_port(zk_net_t *net, zk_net_port_t *port, bool on)
     return rv;
 }
 
-apr_status_t zk_net_listen(zk_net_t *net, const char *host, uint16_t number, int backlog,
-                           const zk_layer_t *layer, uint16_t *bound_port, zk_note_t *note)
+static apr_status_t open_port(zk_net_t *net, zk_net_port_t *port, const char *host, uint16_t number, int backlog,
+                              zk_note_t *note)
 {
-    zk_net_port_t *port = apr_pcalloc(net->pool, sizeof(*port));
-    apr_status_t rv = zk_net_thread_layer(&port->layer, net, layer, zk_net_completes_frame, note);
+    apr_status_t rv =
+        zk_listener_open(&port->listener, host, number, backlog > 0 ? backlog : ZK_NET_BACKLOG_DEFAULT, net->pool);
 
-    if (rv != APR_SUCCESS)
-        return rv;
-    rv = zk_listener_open(&port->listener, host, number,
-                          backlog > 0 ? backlog : ZK_NET_BACKLOG_DEFAULT, net->pool);
     if (rv != APR_SUCCESS)
         return zk_listener_explain(rv, host, number, net->pool, note);
     port->kind = ZK_NET_KIND_PORT;
-    port->has_handshake = layer != NULL;
     port->poll.p = net->pool;
     port->poll.desc_type = APR_POLL_SOCKET;
     port->poll.desc.s = port->listener.socket;
@@ -55,24 +51,58 @@ apr_status_t zk_net_listen(zk_net_t *net, const char *host, uint16_t number, int
         return zk_note(note, rv, "cannot wait for connections on port %u", number);
     }
     port->number = number != 0 ? number : zk_listener_port(&port->listener);
-    if (bound_port != NULL)
-        *bound_port = port->number;
     port->next = net->ports;
     net->ports = port;
     return APR_SUCCESS;
 }
 
+apr_status_t zk_net_listen(zk_net_t *net, const char *host, uint16_t number, int backlog,
+                           const zk_layer_t *layer, uint16_t *bound_port, zk_note_t *note)
+{
+    zk_net_port_t *port = apr_pcalloc(net->pool, sizeof(*port));
+    apr_status_t rv = zk_net_thread_layer(&port->layer, net, layer, zk_net_completes_frame, note);
+
+    port->has_handshake = layer != NULL;
+    if (rv == APR_SUCCESS)
+        rv = open_port(net, port, host, number, backlog, note);
+    if (rv == APR_SUCCESS && bound_port != NULL)
+        *bound_port = port->number;
+    return rv;
+}
+
+apr_status_t zk_net_add_ipv6_loopback(zk_net_t *net, int backlog, zk_note_t *note)
+{
+    const zk_net_port_t *first = net->ports;
+    zk_net_port_t *port = apr_pcalloc(net->pool, sizeof(*port));
+    zk_note_t reason = {""};
+    apr_status_t rv;
+
+    *port = (zk_net_port_t){.layer = first->layer, .has_handshake = first->has_handshake, .is_additional = true};
+    rv = open_port(net, port, "::1", first->number, backlog, &reason);
+    if (plat_status_is_port_taken(rv)) {
+        zk_net_close_port(net, first->number);
+        zk_note(note, APR_SUCCESS, "%s", reason.text);
+        return rv;
+    }
+    if (rv != APR_SUCCESS)
+        zk_info("Continuing without the IPv6 loopback address: %s", reason.text);
+    return APR_SUCCESS;
+}
+
 void zk_net_close_port(zk_net_t *net, uint16_t number)
 {
-    for (zk_net_port_t **at = &net->ports; *at != NULL; at = &(*at)->next) {
+    zk_net_port_t **at = &net->ports;
+
+    while (*at != NULL && (*at)->number != number)
+        at = &(*at)->next;
+    while (*at != NULL) {
         zk_net_port_t *port = *at;
 
-        if (port->number != number)
-            continue;
         (void)watch_port(net, port, false);
         zk_listener_close(&port->listener);
         *at = port->next;
-        return;
+        if (!port->is_additional)
+            return;
     }
 }
 

@@ -19,8 +19,10 @@ void zk_settings_replica(zk_replica_options_t *options, const zk_config_t *confi
 apr_status_t zk_settings_listen(zk_net_t *net, const zk_config_t *config, uint16_t *port,
                                 uint16_t *secure_port, zk_note_t *note);
 
-/* The layer of connections to clientPort; NULL: none. */
-const zk_layer_t *zk_settings_client_layer(const zk_config_t *config);
+/* Open the SECURE or the plaintext client port on HOST (NULL: every address) and NUMBER.  *PORT is the port that was
+ * bound, unchanged after a failure. */
+apr_status_t zk_settings_open_port(zk_net_t *net, const zk_config_t *config, bool secure, const char *host,
+                                   int32_t number, uint16_t *port, zk_note_t *note);
 
 /* Snapshots that a purge keeps; ms between purges, 0 for never. */
 int zk_settings_retain_count(const zk_config_t *config);

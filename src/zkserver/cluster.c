@@ -174,6 +174,10 @@ static const char *config_text(const zk_cluster_plan_t *plan, int id, apr_pool_t
         "clientPort=%d\n"
         "admin.serverPort=%d\n"
         "\n"
+        "# To accept clients from other machines, remove clientPortAddress.\n"
+        ZK_CLUSTER_LOOPBACK_LINE
+        "listenOnIPv6Loopback=true\n"
+        "\n"
         "# All servers: host, port of the leader, port of the election.\n",
         id, plan->count, zk_properties_escape(data_dir_of(plan, id, pool), pool),
         plan->client_port + id - 1, plan->client_port + 2 * ZK_CLUSTER_ELECTION_DISTANCE + id - 1);
@@ -207,7 +211,7 @@ static apr_status_t lay_out_one(const zk_cluster_plan_t *plan, int id, apr_pool_
     apr_status_t rv = zk_verb_make_directory(dir, pool, note);
 
     if (rv == APR_SUCCESS)
-        rv = zk_verb_make_directory(data_dir, pool, note);
+        rv = zk_verb_make_private_directory(data_dir, pool, note);
     if (rv == APR_SUCCESS)
         rv = zk_verb_write_file(apr_pstrcat(pool, data_dir, "/myid", NULL),
                                 apr_psprintf(pool, "%d\n", id), pool, note);

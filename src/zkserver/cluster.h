@@ -36,6 +36,9 @@ typedef struct zk_cluster_plan {
     bool needs_free_ports; /* the servers are about to start */
 } zk_cluster_plan_t;
 
+/* The setting that restricts a server to clients on this machine. */
+#define ZK_CLUSTER_LOOPBACK_LINE "clientPortAddress=127.0.0.1\n"
+
 /* From client port to quorum and election port: 2181, 2888, 3888 as in every tutorial. */
 enum { ZK_CLUSTER_QUORUM_DISTANCE = 707, ZK_CLUSTER_ELECTION_DISTANCE = 1707 };
 

@@ -289,7 +289,7 @@ int zk_cluster_add(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk
                            .host = "localhost",
                            .is_observer = is_observer};
     zk_note_t note = {""};
-    const char *dir;
+    const char *dir, *data_dir;
     int name, port, code;
 
     if (*plan.connect == '\0') {
@@ -311,10 +311,13 @@ int zk_cluster_add(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk
     plan.client_port = port;
     plan.quorum_port = port + ZK_CLUSTER_QUORUM_DISTANCE;
     plan.election_port = port + ZK_CLUSTER_ELECTION_DISTANCE;
-    code = zk_join(verbs, words, NULL, &plan);
+    data_dir = zk_instance_at(plan.config_file, verbs->pool)->data_dir;
+    code = zk_verb_make_private_directory(data_dir, verbs->pool, &note) == APR_SUCCESS
+               ? zk_join(verbs, words, NULL, &plan)
+               : fail(verbs, &note);
     if (code != ZK_VERB_OK && joining == NULL &&
-        !zk_verb_is_there(zk_instance_at(plan.config_file, verbs->pool)->data_dir, verbs->pool))
-        (void)zk_verb_remove_tree(dir, verbs->pool, &note); /* it has not begun */
+        (apr_dir_remove(data_dir, verbs->pool) == APR_SUCCESS || !zk_verb_is_there(data_dir, verbs->pool)))
+        (void)zk_verb_remove_tree(dir, verbs->pool, &note); /* it has not begun: the data directory was empty */
     return code;
 }
 

@@ -59,6 +59,8 @@ zk_cluster_settings_t zk_cluster_settings(const zk_cluster_t *cluster, apr_pool_
             if (is_shared(cluster, entry))
                 settings.lines = apr_pstrcat(pool, settings.lines, zk_properties_escape(entry->key, pool), "=",
                                              zk_properties_escape(entry->value, pool), "\n", NULL);
+            else if (strcmp(entry->key, "clientPortAddress") == 0) /* without it, the server would be open to all */
+                settings.lines = apr_pstrcat(pool, settings.lines, ZK_CLUSTER_LOOPBACK_LINE, NULL);
             else
                 settings.left_out =
                     apr_pstrcat(pool, settings.left_out, *settings.left_out != '\0' ? ", " : "", entry->key, NULL);

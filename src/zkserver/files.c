@@ -92,6 +92,16 @@ apr_status_t zk_verb_make_directory(const char *path, apr_pool_t *scratch, zk_no
     return rv == APR_SUCCESS ? rv : zk_note(note, rv, "cannot create the directory '%s'", path);
 }
 
+apr_status_t zk_verb_make_private_directory(const char *path, apr_pool_t *scratch, zk_note_t *note)
+{
+    bool is_new = !zk_verb_is_there(path, scratch);
+    apr_status_t rv = zk_verb_make_directory(path, scratch, note);
+
+    if (rv == APR_SUCCESS && is_new && !plat_rights_are_ours())
+        plat_copy_restrict(path, NULL, scratch);
+    return rv;
+}
+
 apr_status_t zk_verb_make_directory_like(const char *path, const char *old, apr_pool_t *scratch,
                                          zk_note_t *note)
 {

@@ -24,7 +24,10 @@ apr_status_t zk_verb_remove_tree(const char *path, apr_pool_t *scratch, zk_note_
 /* Create directory PATH and its parents; on Windows it is private. */
 apr_status_t zk_verb_make_directory(const char *path, apr_pool_t *scratch, zk_note_t *note);
 
-/* The same for a directory that replaces OLD: it gets the mode and the owner of that, if it exists. */
+/* The same, but a new PATH is closed to other accounts on every system.  An existing one keeps its permissions. */
+apr_status_t zk_verb_make_private_directory(const char *path, apr_pool_t *scratch, zk_note_t *note);
+
+/* Create a directory that replaces OLD: it gets the mode and the owner of that, if it exists. */
 apr_status_t zk_verb_make_directory_like(const char *path, const char *old, apr_pool_t *scratch,
                                          zk_note_t *note);
 

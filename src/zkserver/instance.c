@@ -279,6 +279,8 @@ apr_status_t zk_instance_load_default(zk_config_t *config, apr_pool_t *pool, zk_
                        "no configuration given, and this user has no home directory for the data: "
                        "name a configuration file, or a port and a data directory");
     zk_config_say_beside(config, zk_instance_config_file(NULL, NULL, pool));
+    config->client_address = "127.0.0.1";
+    config->client_ipv6_loopback = true;
     return zk_config_default(config, apr_pstrcat(pool, dir, "/data", NULL), note);
 }
 

@@ -70,6 +70,20 @@ static void define(zk_config_t *config, const zk_server_line_t *line)
         (void)zk_config_define_argument(config, APR_ARRAY_IDX(line->defines, i, const char *));
 }
 
+/* Load the default zoo.cfg.  Without that file, the server is private to this machine and its data to this account. */
+static apr_status_t load_default(zk_config_t *config, apr_pool_t *pool, zk_note_t *note)
+{
+    apr_status_t rv = zk_instance_load_default(config, pool, note);
+
+    if (rv != APR_SUCCESS || config->file != NULL)
+        return rv;
+    if (config->data_dir_autocreate) /* the store reports a failure */
+        (void)zk_verb_make_private_directory(config->data_dir, pool, NULL);
+    zk_info("Only clients on this machine can connect. To accept other machines, run: zkserver %d \"%s\"",
+            (int)config->client_port, config->data_dir);
+    return APR_SUCCESS;
+}
+
 /* --pidfile comes from `start`, which waits for that file, and overrides the configuration. */
 static apr_status_t load_config(zk_config_t *config, const zk_server_line_t *line, apr_pool_t *pool, zk_note_t *note)
 {
@@ -77,7 +91,7 @@ static apr_status_t load_config(zk_config_t *config, const zk_server_line_t *lin
 
     define(config, line);
     if (line->count == 0)
-        rv = zk_instance_load_default(config, pool, note);
+        rv = load_default(config, pool, note);
     else if (line->count == 1)
         rv = zk_config_load_file(config, line->words[0], note);
     else

@@ -206,6 +206,8 @@ static int lay_out(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
         zk_cluster_find(&cluster, plan.dir, verbs->pool, &note) != APR_SUCCESS)
         return fail(verbs, &note);
     fprintf(verbs->out, "%d servers laid out below %s\n", plan.count, plan.dir);
+    fputs("only clients on this machine can connect; to accept others, remove clientPortAddress from each zoo.cfg and "
+          "restart the servers\n", verbs->out);
     fflush(verbs->out);
     code = cluster_words->services ? install_members(verbs, words, cluster) : ZK_VERB_OK;
     if (code != ZK_VERB_OK || cluster_words->no_start)

@@ -387,9 +387,9 @@ static const zk_syntax_t server_syntax = {
              "[--pidfile FILE] [-DNAME=VALUE]... [CONFIG | PORT DATADIR [TICKTIME [MAXCNXNS]]]",
     .purpose = "run and manage a ZooKeeper-compatible coordination server",
     .details = "Without a subcommand, runs a server in the foreground and logs to standard output. Without arguments, "
-               "reads ../conf/zoo.cfg relative to the binary. If that file is missing, the server uses port 2181 and "
-               "the user's state directory. zkServer.sh and zkServer.cmd do so only if that directory already has "
-               "data.\n" ZK_PROGRAM_COMMON_TASKS,
+               "reads ../conf/zoo.cfg relative to the binary. If that file is missing, the server uses port 2181 on "
+               "loopback and the user's state directory. zkServer.sh and zkServer.cmd do so only if that directory "
+               "already has data.\n" ZK_PROGRAM_COMMON_TASKS,
     .options = {ZK_OPTIONS({"--config", "DIR", "directory in which subcommands look for CONFIG", 0},
                            {"-D", "NAME=VALUE",
                             "set a property, as in SERVER_JVMFLAGS; zoo.cfg overrides it",

@@ -10,7 +10,7 @@
 static const zk_java_settings_t groups[] = {
     {ZK_JAVA_NEVER, true, "enforce.auth.digestUsers"},
     {ZK_JAVA_NEVER, false,
-     "ioThreads pidFile memoryLimitInMb treeMemoryLimitInMb leaderTimeoutMs holdClientsMs "
+     "ioThreads pidFile memoryLimitInMb treeMemoryLimitInMb leaderTimeoutMs holdClientsMs listenOnIPv6Loopback "
      "leaderDiskTimeoutMs preferredLeaders maintenance.* feed.* history.* keeper.* archive.* rateLimit.* "
      "*.allowWeakCertificates quorum.auth.kerberos.accounts admin.allowedHosts admin.console.* "
      "log.level log.format audit.file audit.format audit.maxFileSizeInMb audit.oldFilesKept"},

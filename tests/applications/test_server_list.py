@@ -102,7 +102,8 @@ def test_an_ensemble_of_0_3_0_is_repaired_and_upgraded(build, repair):
 def test_curator_and_solr_use_a_pseudo_cluster_on_another_host(build):
     site, addresses = Site(build), ['zk1:2181', 'zk1:2182', 'zk1:2183']
     cleanup.at_end(site.shell, 'zkserver pseudo-cluster stop', 1, None)
-    site.shell('zkserver pseudo-cluster 3; zkcli -q create /solr', 1)
+    site.shell('zkserver pseudo-cluster 3 --no-start; sed -i /^clientPortAddress=/d pseudo-cluster/*/zoo.cfg', 1)
+    site.shell('zkserver pseudo-cluster start; zkcli -q create /solr', 1)
     solr = Deployment(None, 'solr')
     solr.set_hosts(HOSTS_FILE)
     solr.hosts = ','.join(addresses)

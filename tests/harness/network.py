@@ -49,6 +49,22 @@ def is_listening(port, host='127.0.0.1'):
         return probe.connect_ex((host, port)) == 0
 
 
+def listening_on(port):
+    """The local addresses that accept a connection to PORT. Only a server on all addresses accepts one to 127.0.0.2."""
+    def accepts(host):
+        with contextlib.suppress(OSError), socket.create_connection((host, port), timeout=60):
+            return True
+
+    return set(filter(accepts, ('127.0.0.1', '::1', '127.0.0.2')))
+
+
+def loopback_addresses():
+    """127.0.0.1, and ::1 if this network has it."""
+    with contextlib.suppress(OSError), socket.create_server(('::1', 0), family=socket.AF_INET6):
+        return {'127.0.0.1', '::1'}
+    return {'127.0.0.1'}
+
+
 def _present_namespace():
     return os.open('/proc/thread-self/ns/net', os.O_RDONLY)
 

@@ -11,7 +11,7 @@ import pytest
 
 from harness import cleanup, options, wine
 from harness.client import Client
-from harness.network import free_port, is_listening
+from harness.network import free_port, is_listening, listening_on, loopback_addresses
 from harness.processes import environment, run
 from manual.pages import Page
 from windows.home import Home
@@ -93,6 +93,7 @@ def test_quickstart_installs_packages_and_starts_a_server_that_the_printed_comma
     output = script(source, 'quickstart', port, FAILING='-Q')
     assert '--needed mingw-w64-ucrt-x86_64-gcc' in output and 'dataDir' not in output and 'relative' not in output
     assert (source / f'quickstart/{port}/data/version-2').is_dir()
+    assert listening_on(port) == loopback_addresses() and 'remove clientPortAddress' in output
     for verb in ('status', 'health'):
         assert 'standalone' in wine.run(source / 'build/bin/zkserver.exe', verb, cwd=source, code=None).stdout
     commands = printed_commands(source, 'quickstart', port)
