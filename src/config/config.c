@@ -430,6 +430,11 @@ apr_status_t zk_config_finish(zk_config_t *config, const char *name, zk_note_t *
     if (rv != APR_SUCCESS)
         return rv;
     zk_config_say_idle(config);
+    if (config->enforce_auth_enabled && zk_config_property(config, "zookeeper.4lw.commands.whitelist") == NULL) {
+        config->fourlw_words = "isro,ruok,srvr"; /* a four-letter word cannot authenticate */
+        zk_config_say(config, ZK_LOG_INFO, "Clients must authenticate, so 4lw.commands.whitelist defaults to %s",
+                      config->fourlw_words);
+    }
     zk_config_check_whitelist(config);
     return APR_SUCCESS;
 }

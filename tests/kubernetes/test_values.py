@@ -1,7 +1,5 @@
 """Tests how the Helm chart renders its values, without a cluster."""
 
-import re
-
 import pytest
 import yaml
 
@@ -49,25 +47,6 @@ def test_other_variables_are_accepted(render):
     render(yaml.safe_dump({'env': [{'name': name, 'value': value} for name, value in dict(
         ZOO_ENABLE_AUTH='no', ALLOW_ANONYMOUS_LOGIN='yes', ZOO_TICK_TIME='1', ZOO_PASSWORD='a',
         SERVER_JVMFLAGS='-Dzookeeper.ssl.keyStore.password=$(ZOO_PASSWORD)').items()]}))
-
-
-LOGIN = 'config:\n  enforce.auth.enabled: true\n'
-RESTRICTED = ['srvr,ruok,isro']
-
-
-@pytest.mark.parametrize('values, expected', [
-    ('{}', []), ('config: {enforce.auth.enabled: false}', []), (LOGIN, RESTRICTED),
-    ('config: {sessionRequireClientSASLAuth: "True"}', RESTRICTED),
-    ('env: [{name: SERVER_JVMFLAGS, value: -Dzookeeper.sessionRequireClientSASLAuth=true}]', RESTRICTED),
-    (LOGIN + '  4lw.commands.whitelist: mntr', ['mntr']),
-    (LOGIN + 'env: [{name: JVMFLAGS, value: -Dzookeeper.4lw.commands.whitelist=mntr}]', []),
-    (LOGIN + 'env: [{name: JVMFLAGS, valueFrom: {secretKeyRef: {name: a, key: b}}}]', [])],
-    ids=['default', 'off', 'enforced', 'sasl', 'flag', 'own list', 'own list in a flag', 'hidden flags'])
-def test_required_authentication_restricts_four_letter_words_and_says_so(render, folder, values, expected):
-    assert re.findall('(?m)^4lw.commands.whitelist=(.*)', render(values)['ConfigMap']['data']['zoo.cfg']) == expected
-    notes = run(find_programs() / 'helm', 'install', 'zk', CHART, '--dry-run=client', '-f', '-', input=values,
-                env={'HOME': folder}).stdout
-    assert ('only the four-letter words' in notes) == (expected == RESTRICTED)
 
 
 def test_the_volume_size_is_a_quantity(render):

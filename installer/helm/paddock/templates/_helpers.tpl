@@ -44,20 +44,6 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{- end }}
 {{- end -}}
 
-{{/* Not empty if clients must authenticate and the values choose no four-letter words. A line in zoo.cfg would override
-a whitelist in the JVM flags, so flags that the chart cannot read count as a choice. */}}
-{{- define "paddock.restrictsWords" -}}
-{{- $text := "" }}
-{{- $hasHiddenFlags := false }}
-{{- range $key, $value := .Values.config }}{{ $text = printf "%s %s=%v" $text $key $value }}{{ end }}
-{{- range .Values.env }}
-{{- $text = printf "%s %v" $text .value }}
-{{- $hasHiddenFlags = or $hasHiddenFlags (and .valueFrom (regexMatch "(FLAGS|OPTS|OPTIONS)$" .name)) }}
-{{- end }}
-{{- $needsLogin := regexMatch "(enforce\\.auth\\.enabled|sessionRequireClientSASLAuth)=(?i:true)" $text }}
-{{- if and $needsLogin (not $hasHiddenFlags) (not (contains "4lw.commands.whitelist=" $text)) }}true{{ end }}
-{{- end -}}
-
 {{/* zoo.cfg without the list of servers. It does not depend on the replicas, so scaling restarts no pod. */}}
 {{- define "paddock.settings" -}}
 dataDir=/data
@@ -66,9 +52,6 @@ quorumListenOnAllIPs=true
 maintenance.trustLocal=false
 metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider
 metricsProvider.httpPort=7000
-{{- if include "paddock.restrictsWords" . }}
-4lw.commands.whitelist=srvr,ruok,isro
-{{- end }}
 {{- with .Values.tls }}
 {{- if .secret }}
 {{- if not .plainClients }}
