@@ -98,6 +98,37 @@ static void add_console(zk_admin_http_t *admin)
         zk_warn("There is no console at the admin port: %s", note.text);
 }
 
+#define CONSOLE_IS_OFF \
+    "The console shows znodes, so it is disabled by default if admin.serverAddress is not a loopback address. " \
+    "To enable it, set admin.console.enabled=true"
+
+static void explain_missing_console(void *baton, zk_http_exchange_t *exchange)
+{
+    (void)baton;
+    zk_http_refuse(exchange, 404, CONSOLE_IS_OFF);
+}
+
+/* A zoo.cfg from ZooKeeper may open this port for monitoring to machines that must not read znodes. */
+static void choose_console(zk_admin_http_t *admin)
+{
+    const zk_config_t *config = admin->server->config;
+    const unsigned methods = ZK_HTTP_GET | ZK_HTTP_POST | ZK_HTTP_PUT | ZK_HTTP_DELETE;
+
+    if (!config->console_enabled)
+        return;
+    if (zk_host_is_loopback(config->admin_address) ||
+        zk_config_property(config, "zookeeper.admin.console.enabled") != NULL) {
+        add_console(admin);
+        return;
+    }
+    if (config->console_may_write)
+        zk_warn("admin.console.write has no effect. " CONSOLE_IS_OFF);
+    else
+        zk_info(CONSOLE_IS_OFF);
+    zk_http_add_early(admin->http, &(zk_http_route_t){"/", ZK_HTTP_GET, .handle = explain_missing_console});
+    zk_http_add_early(admin->http, &(zk_http_route_t){"/api/v1", methods, true, .handle = explain_missing_console});
+}
+
 /* ---- the port ---- */
 
 /* Host names that requests may be for: the key, and the names by which the configuration knows the ensemble. */
@@ -201,8 +232,7 @@ zk_admin_http_t *zk_admin_http_start(zk_server_t *server)
     }
     find_rules(&admin->rules, server);
     add_routes(admin);
-    if (config->console_enabled)
-        add_console(admin);
+    choose_console(admin);
     /* Before the threads of the console end. */
     apr_pool_pre_cleanup_register(server->pool, admin, stop);
     if (zk_http_start(admin->http, &note) != APR_SUCCESS) {

@@ -107,7 +107,7 @@ def test_a_plaintext_port_on_loopback_exempts_only_local_callers_of_the_console(
     network.enter_new()
     run('ip', 'address', 'add', '192.0.2.1/32', 'dev', 'lo')
     server = web.with_admin(Server(ours, cfg={**authority.settings(), 'secureClientPort': free_port(),
-                                              'admin.serverAddress': '0.0.0.0'})).start()
+                                              'admin.serverAddress': '0.0.0.0', 'admin.console.enabled': 'true'})).start()
     remote = SimpleNamespace(host='192.0.2.1', admin_port=server.admin_port)
     assert [web.ask(to, '/api/v1/znode?path=/').status for to in (server, remote)] == [200, 403]
 

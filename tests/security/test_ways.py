@@ -292,7 +292,8 @@ def test_the_table_holds_for_each_combination_of_ports(two_hosts, serve, ours, f
     """The admin port is public, which is the worst case. No Person proves that it administers the machine."""
     Path(folder, 'users').write_text(digest(APP[1]))
     server = serve({
-        'admin.serverAddress': '0.0.0.0', 'secureClientPortAddress': None, 'maintenance.trustLocal': str(setup.trusts_local).lower(),
+        'admin.serverAddress': '0.0.0.0', 'admin.console.enabled': 'true',
+        'secureClientPortAddress': None, 'maintenance.trustLocal': str(setup.trusts_local).lower(),
         'metricsProvider.className': 'org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider',
         'clientPortAddress': '127.0.0.1' if setup.plain == 'loopback' else None,
         **{'closed': {'clientPort': None}, 'unified': {'client.portUnification': 'true'}}.get(setup.plain, {}),

@@ -89,12 +89,11 @@ compare_with_file() {
     fi
 }
 
-# The official image has its AdminServer on every address.  That shows no znodes, so the console stays off with it.
+# The official image has its AdminServer on every address.
 open_admin_server() {
     [[ -z ${value[admin.serverAddress]:-}${in_file[admin.serverAddress]:-}${imitated[bitnami]:-} ]] || return 0
     [[ ${value[admin.enableServer]:-true} = true ]] || return 0
     define zookeeper.admin.serverAddress 0.0.0.0
-    define zookeeper.admin.console.enabled false
 }
 
 write() { # PATH UMASK TEXT

@@ -68,9 +68,8 @@ settings=$(grep -v ^dynamicConfigFile= /conf/zoo.cfg) || fail 2 'the operator ha
 write $config "$settings"$'\n'"dynamicConfigFile=$list"
 rm -f $leaving
 
-# Every other source overrides these properties.  The operator has a Service for the AdminServer; the console would show
-# the znodes there.
-defaults='-Dzookeeper.admin.serverAddress=0.0.0.0 -Dzookeeper.admin.console.enabled=false'
+# Every other source overrides these properties.  The operator has a Service for the AdminServer.
+defaults='-Dzookeeper.admin.serverAddress=0.0.0.0'
 ((id == 1)) || defaults+=' -Dzookeeper.db.autocreate=false'
 export JAVA_TOOL_OPTIONS="$defaults ${JAVA_TOOL_OPTIONS:-}"
 exec zkServer.sh --config ${config%/*} start-foreground
