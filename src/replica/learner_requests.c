@@ -57,14 +57,15 @@ void zk_learner_requests_destroy(zk_learner_requests_t *requests)
 
 /* The error with which WRITE is rejected instead of forwarded, if any.  A standalone server also treats a create or a
  * delete with a null path as undecodable. */
-static zk_code_t check_write(const zk_replica_t *replica, const zk_write_request_t *write)
+static zk_code_t check_write(zk_replica_t *replica, const zk_write_request_t *write)
 {
     int32_t family = zk_opcode(write->type)->family;
 
     if (!write->is_valid || ((family == ZK_OP_CREATE || family == ZK_OP_DELETE) && zk_str_is_null(write->path)))
         return ZK_CODE_MARSHALLING_ERROR;
     for (int32_t i = 0; i < write->list.count; i++)
-        if (zk_prepare_is_too_new(replica, write->list.ops[i].type))
+        if (zk_prepare_is_too_new(replica, write->list.ops[i].type) ||
+            (write->list.ops[i].type == ZK_OP_CREATE_TTL && zk_prepare_rejects_ttl(replica)))
             return ZK_CODE_UNIMPLEMENTED;
     return ZK_CODE_OK;
 }

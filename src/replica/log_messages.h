@@ -58,6 +58,8 @@ void zk_log_message_multi_failed(zk_replica_t *replica, const zk_txn_header_t *h
 void zk_log_message_quota(zk_replica_t *replica, const zk_buffer_t *message);
 /* The znode PATH gets a hard limit, which this server does not enforce. */
 void zk_log_message_idle_quota(zk_replica_t *replica, zk_str_t path);
+/* A TTL znode is rejected, because server SID runs ZooKeeper. */
+void zk_log_message_ttl_rejected(zk_replica_t *replica, int64_t sid);
 /* The counter of sequential names below PARENT is at NUMBER, near its end; logged once an hour. */
 void zk_log_message_sequence(zk_replica_t *replica, zk_str_t parent, int32_t number);
 /* The tree's digest after ZXID is not EXPECTED; the caller has counted it. */

@@ -31,6 +31,26 @@ bool zk_prepare_is_too_new(const zk_replica_t *replica, int32_t type)
     return zk_opcode(type)->is_after_34 && zk_zab_has_member_34(replica->zab);
 }
 
+/* ZooKeeper offers no features on its links. */
+bool zk_prepare_rejects_ttl(zk_replica_t *replica)
+{
+    size_t index = 0;
+    uint32_t features;
+    uint64_t link;
+    int64_t sid;
+    bool has_zookeeper;
+
+    if (!replica->options.ttls_need_paddock || !replica->options.in_ensemble)
+        return false;
+    sid = zk_zab_master(replica->zab) >= 0 ? zk_zab_master(replica->zab) : zk_zab_leader(replica->zab);
+    has_zookeeper = replica->role == ZK_ROLE_LEARNER && zk_zab_leader_features(replica->zab) == 0;
+    while (!has_zookeeper && zk_zab_next_learner(replica->zab, &index, &sid, &link, &features))
+        has_zookeeper = features == 0;
+    if (has_zookeeper)
+        zk_log_message_ttl_rejected(replica, sid);
+    return has_zookeeper;
+}
+
 int64_t zk_prepare_record_bytes_max(const zk_replica_t *replica)
 {
     const zk_replica_options_t *options = &replica->options;

@@ -9,6 +9,10 @@
 /* True if operation TYPE would break the link to a member that runs ZooKeeper 3.4. */
 bool zk_prepare_is_too_new(const zk_replica_t *replica, int32_t type);
 
+/* True if a TTL znode must be rejected, because a member that is connected to this server runs ZooKeeper, which would
+ * delete it.  Logs the reason.  Learners call this too. */
+bool zk_prepare_rejects_ttl(zk_replica_t *replica);
+
 /* The longest record that a client's request may produce; 0: no limit. */
 int64_t zk_prepare_record_bytes_max(const zk_replica_t *replica);
 /* Can a txn be proposed at all (this server leads, and its epoch has zxids left)? */

@@ -62,11 +62,11 @@ static bool is_session_id(const zk_replica_t *replica, int64_t owner)
 /* Do FLAGS and TTL fit opcode TYPE?  Only a TTL needs its own opcode.  Otherwise the opcode decides
  * what is made, whatever the flags say: `create` with the container flag, which Go's client sends,
  * makes a persistent znode, and `createContainer` always a container. */
-static zk_code_t check_mode(const zk_replica_t *replica, int32_t type, int32_t flags, int64_t ttl)
+static zk_code_t check_mode(zk_replica_t *replica, int32_t type, int32_t flags, int64_t ttl)
 {
     if (flags < ZK_CREATE_PERSISTENT || flags > ZK_CREATE_TTL_SEQUENTIAL)
         return ZK_CODE_BAD_ARGUMENTS;
-    if (is_ttl_mode(flags) && !replica->options.extended_types_enabled)
+    if (is_ttl_mode(flags) && (!replica->options.extended_types_enabled || zk_prepare_rejects_ttl(replica)))
         return ZK_CODE_UNIMPLEMENTED;
     if (is_ttl_mode(flags) != (type == ZK_OP_CREATE_TTL))
         return ZK_CODE_BAD_ARGUMENTS;

@@ -5,8 +5,7 @@
  * them at its start, also when it is in one ensemble with us.  With that key in zoo.cfg both treat
  * them alike, and no warning is needed.
  *
- * A leader cannot refuse TTL znodes to protect Java learners, because it cannot tell those from
- * ours by what they send. */
+ * zk_prepare_rejects_ttl prevents new TTL znodes only while a Java server is connected. */
 #include "server/server_internal.h"
 
 #include <inttypes.h>
