@@ -30,7 +30,7 @@ EVERYTHING = {
     'backup': {'enabled': True, 'remote': 'store:backups/zk', 'keepFor': '30d', 'podLabels': {'a': 'b'},
                'podAnnotations': {'a': 'b'}, 'env': [{'name': 'A', 'value': 'b'}],
                'volumes': [{'name': 'a', 'emptyDir': {}}], 'volumeMounts': [{'name': 'a', 'mountPath': '/a'}]},
-    'rclone': {'secret': 'zk-rclone'},
+    'rclone': {'secret': 'zk-rclone'}, 'networkPolicy': {'extraPeers': [{'ipBlock': {'cidr': '10.20.0.0/24'}}]},
     'affinity': {'nodeAffinity': {}}, 'nodeSelector': {'a': 'b'}, 'tolerations': [{'operator': 'Exists'}],
     'priorityClassName': 'high', 'podAnnotations': {'a': 'b'}, 'podLabels': {'a': 'b'},
     'env': [{'name': 'A', 'value': 'b'}], 'volumes': [{'name': 'a', 'emptyDir': {}}],

@@ -35,6 +35,13 @@ service:
   type: ClusterIP
   annotations: {}
 
+networkPolicy:
+  # Closes the ports between servers to other pods, and allows all other ports. Policies add up, so disable this one
+  # if your own policies restrict the servers.
+  enabled: true
+  # Who else may reach those ports, such as outside members and a shadow server: entries of a NetworkPolicy's `from`.
+  extraPeers: []
+
 serviceMonitor:
   enabled: false
   interval: 30s
