@@ -255,7 +255,7 @@ def test_a_job_fails_and_deletes_nothing_until_the_secret_is_correct(release):
     store = Store(release)
     store.put_secret(has_ca=False)
     once = [{'name': name, 'value': '1'} for name in ('RCLONE_RETRIES', 'RCLONE_LOW_LEVEL_RETRIES')]
-    install(release, 'backup.keep=1,rclone.secret=zk-rclone,backup.remote=' + REMOTE,
+    install(release, 'backup.keep=1,backup.keepFor=,rclone.secret=zk-rclone,backup.remote=' + REMOTE,
             '--set-json', 'backup.env=' + json.dumps(once))
     write_tree(release)
     store.directory.mkdir()
@@ -275,7 +275,7 @@ def test_a_job_fails_and_deletes_nothing_until_the_secret_is_correct(release):
 def test_a_job_writes_to_a_volume_while_a_server_is_down_and_sasl_is_required(build, release):
     directory = create_claim(release)
     release.kubectl('create', 'secret', 'generic', 'jaas', '--from-literal=jaas.conf=' + JAAS)
-    install(release, 'backup.existingClaim=zk-backups,backup.keep=2,config.sessionRequireClientSASLAuth=true',
+    install(release, 'backup.existingClaim=zk-backups,backup.keep=2,backup.keepFor=,config.sessionRequireClientSASLAuth=true',
             *('--set-json=%s%s=%s' % (prefix, key, json.dumps(value))
               for prefix in ('', 'backup.') for key, value in JAAS_VALUES.items()))
     write_tree(release)

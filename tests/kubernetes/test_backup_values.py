@@ -48,11 +48,13 @@ def test_no_selector_of_the_servers_matches_the_job(render):
 
 
 @pytest.mark.parametrize('values, port, arguments, secrets', [
-    (VOLUME, 2181, '--keep 14 /backups', {'zk-paddock-superuser'}),
-    ({**VOLUME, 'backup.keep': 1000000, 'backup.schedule': '@daily'}, 2181, '--keep 1000000 /backups', {'zk-paddock-superuser'}),
+    (VOLUME, 2181, '--keep 14 --keep-for 14d /backups', {'zk-paddock-superuser'}),
+    ({**VOLUME, 'backup.keep': 0}, 2181, '/backups', {'zk-paddock-superuser'}),
+    ({**VOLUME, 'backup.keep': 1000000, 'backup.keepFor': '', 'backup.schedule': '@daily'}, 2181,
+     '--keep 1000000 /backups', {'zk-paddock-superuser'}),
     ({**REMOTE, 'backup.keep': 0, 'backup.keepFor': '4w', 'backup.schedule': '5,35 */6 7-08,9-31 JAN-dec mon-5',
       'tls.secret': 'zk-tls', 'superuser.existingSecret': 'mine'}, 2281, '--keep-for 4w store:backups/zk',
-     {'mine', 'zk-tls', 'zk-rclone'})], ids=['volume', 'large count', 'remote'])
+     {'mine', 'zk-tls', 'zk-rclone'})], ids=['volume', 'keep all', 'large count', 'remote'])
 def test_the_job_gets_all_servers_and_its_credentials_in_files(render, values, port, arguments, secrets):
     pod = job_pod(render(values))['spec']
     command = ' '.join(pod['containers'][0]['command'])

@@ -53,9 +53,10 @@ backup:
   remote: ""
   existingClaim: ""
   schedule: "0 3 * * *"  # in UTC
-  # A backup is kept if either value keeps it. With 0 and "", all backups are kept.
+  # A backup is kept if either value keeps it. With 0 and no keepFor, all backups are kept.
   keep: 14
-  keepFor: ""  # such as 12h, 30d or 4w
+  # Such as 12h, 30d or 4w, or "" to keep by count alone. The default is 14d, unless keep is 0.
+  # keepFor: 14d
   backoffLimit: 3
   activeDeadlineSeconds: 3600
   resources:

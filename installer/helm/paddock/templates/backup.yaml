@@ -85,7 +85,8 @@ spec:
                 - --keep
                 - {{ int . | quote }}
                 {{- end }}
-                {{- with $backup.keepFor }}
+                {{- /* With keep: 0, a default age would delete backups that are meant to stay. */}}
+                {{- with dig "keepFor" (empty $backup.keep | ternary "" "14d") $backup }}
                 - --keep-for
                 - {{ quote . }}
                 {{- end }}
