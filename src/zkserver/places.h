@@ -39,6 +39,9 @@ apr_array_header_t *zk_places_of_server(const zk_config_t *config, const char *l
  * there is none.  A setup must not adopt it. */
 const char *zk_places_find_planted(const char *home, apr_pool_t *pool);
 
+/* Is the absolute PATH in a directory for temporary files, which the system may empty? */
+bool zk_places_is_temporary(const char *path, apr_pool_t *pool);
+
 /* The folder that holds the absolute PATH; NULL for a root. */
 const char *zk_places_parent(const char *path, apr_pool_t *pool);
 

@@ -23,6 +23,7 @@
 #include "base/plat_unit.h"
 #include "config/java_options.h"
 #include "zkserver/as_service.h"
+#include "zkserver/places.h"
 #include "zkserver/protect.h"
 
 enum {
@@ -380,6 +381,23 @@ static const char *const *list_of(const apr_array_header_t *words, apr_pool_t *p
     return (const char *const *)(void *)list->elts;
 }
 
+/* Does the data of CONFIG survive a cleanup of temporary files?  Otherwise prints why not. */
+static bool check_data_is_kept(zk_verbs_t *verbs, const zk_config_t *config)
+{
+    const char *const keys[] = {"dataDir", "dataLogDir"};
+    const char *const dirs[] = {config->data_dir_absolute, config->data_log_dir};
+
+    for (size_t i = 0; i < 2; i++)
+        if (dirs[i] != NULL && zk_places_is_temporary(dirs[i], verbs->pool)) {
+            fprintf(verbs->err,
+                    "%s is '%s', in a temporary directory that the system may empty. Set %s in %s to a permanent "
+                    "directory, and move any data there.\n",
+                    keys[i], dirs[i], keys[i], config->file);
+            return false;
+        }
+    return true;
+}
+
 int zk_verb_install(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
                     const zk_instance_t *instance)
 {
@@ -415,7 +433,7 @@ int zk_verb_install(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
         return zk_service_refused(verbs, APR_EGENERAL, &note);
     place = zk_instance_at(parameters.config_file, verbs->pool);
     config = test_config(verbs, words, place);
-    if (config == NULL)
+    if (config == NULL || !check_data_is_kept(verbs, config))
         return ZK_VERB_FAILED;
     fprintf(verbs->out, "Installing the '%s' service\n", name);
     fflush(verbs->out);

@@ -208,9 +208,6 @@ static void warn(zk_verbs_t *verbs, const zk_unit_t *unit, const zk_config_t *co
             fprintf(verbs->err, "Warning: every user can read -D%s in the unit; put a secret into zoo.cfg.\n",
                     option.name);
     }
-    if (strncmp(config->data_dir_absolute, "/tmp/", strlen("/tmp/")) == 0)
-        fputs("Warning: the system empties /tmp, and the service does not start without its data directory.\n",
-              verbs->err);
     if (config->reconfig_enabled && !may_write(unit->user, conf))
         fprintf(verbs->err, "Warning: a change of the list of servers writes to %s, which the user %s cannot.\n", conf,
                 unit->user);

@@ -93,10 +93,16 @@ def test_an_upgrade_points_the_link_to_another_folder(machine):
     assert machine.says('readlink /proc/%s/exe' % machine.shows('MainPID')) == '/srv/two/bin/zkserver\n'
 
 
+@pytest.mark.parametrize('data, lines', [('/tmp/zookeeper', ''), ('/tmp', ''), ('/srv/../var/tmp/zk', ''), ('/srv/scratch/zk', ''),
+                                         ('/srv/data', 'dataLogDir=/tmp/logs')])
+def test_data_in_a_temporary_directory_is_rejected(machine, data, lines):
+    configure(machine, data, lines)
+    assert_refused(machine, f'TMPDIR=/srv/scratch/ {SERVER} install', 'in a temporary directory')
+
+
 def test_the_server_runs_where_systemd_refuses_the_newer_system_calls(machine):
-    configure(machine, '/tmp/zookeeper')
     said = machine.says(f'ZOO_LOG_LEVEL=WARN {SERVER} install')
-    assert 'the system empties /tmp' in said and 'ZOO_LOG_LEVEL reaches the service only if zookeeper-env.sh' in said
+    assert 'ZOO_LOG_LEVEL reaches the service only if zookeeper-env.sh' in said
     machine.write(UNITS + '/paddock.service.d/old.conf', AS_IN_239)
     machine.run(f'systemctl daemon-reload && {SERVER} start')
     cli(machine, 'create /a')

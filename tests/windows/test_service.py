@@ -25,6 +25,11 @@ def test_a_configuration_that_is_no_good_is_refused_and_nothing_installed(one):
     assert 'No service' in one.write_config().says('list')
 
 
+def test_data_in_a_temporary_directory_is_refused(one):
+    done = one.write_config('dataLogDir=C:/Windows/Temp/logs').verb('install', '-n', one.name, code=1)
+    assert 'in a temporary directory' in done.stderr and 'No service' in one.says('list')
+
+
 def test_words_that_mean_nothing_are_refused(one):
     for line in ('install -start sometimes', 'install -recovery perhaps', 'install -colour red', 'install -n a\\b',
                  'install -password secret', 'list -n x', 'install -n'):
