@@ -69,7 +69,7 @@ static bool accepts(void *baton, const zk_stream_t *stream, int target, zk_note_
     zk_dial_t *dial = baton;
 
     return !dial->peers->options.checks_dialled ||
-           zk_peer_is_server(dial->peers, stream, dial->sid, &dial->targets[target], 1, why);
+           zk_peer_is_server(dial->peers, stream, dial->sid, dial->targets[target].host, why);
 }
 
 static void remove_guests(zk_dial_t *dial)

@@ -34,8 +34,7 @@ static void welcome(zk_election_link_t *link, const zk_hello_t *hello)
         zk_election_link_close(link);
         return;
     }
-    if (!zk_peer_link_is_with(&link->base, hello->sid, hello->from, hello->from_count,
-                              "election")) {
+    if (!zk_peer_link_is_with(&link->base, hello->sid, "election")) {
         zk_election_link_close(link);
         return;
     }
@@ -130,6 +129,15 @@ static void read_hello(zk_election_link_t *link)
     }
 }
 
+/* LINK is not read during the lookups, because a server with a smaller id closes it after its initial message. */
+static bool is_origin_known(zk_election_link_t *link)
+{
+    bool is_known = zk_peer_origin_continue(&link->base);
+
+    zk_net_guest_want(link->base.guest, is_known ? (unsigned)ZK_NET_GUEST_READ : 0);
+    return is_known;
+}
+
 /* We are connected with the server of LINK, and logged in if that is needed. */
 static void settle_dialled(zk_election_link_t *link)
 {
@@ -148,7 +156,7 @@ void zk_election_link_continue(zk_election_link_t *link)
     int64_t sid;
     size_t used;
 
-    if (link->remote == NULL && link->hello == NULL)
+    if (link->remote == NULL && link->hello == NULL && is_origin_known(link))
         read_hello(link);
     if (link->dead || (link->remote == NULL && link->hello == NULL))
         return;

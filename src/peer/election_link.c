@@ -110,7 +110,7 @@ void zk_election_link_write(zk_election_link_t *link)
             break;
         take_queued(remote);
     }
-    if (!link->dead)
+    if (!link->dead && !zk_peer_origin_is_pending(&link->base))
         zk_net_guest_want(link->base.guest,
                           ZK_NET_GUEST_READ |
                               (link->base.is_blocked ? (unsigned)ZK_NET_GUEST_WRITE : 0));
@@ -314,7 +314,7 @@ void zk_peers_election_refresh(zk_peers_t *peers)
     }
     for (link = peers->election_links; link != NULL; link = link->next)
         if (!link->dead && link->remote != NULL && link->remote->member != NULL &&
-            !zk_peer_link_is_with(&link->base, link->remote->sid, NULL, 0, "election"))
+            !zk_peer_link_is_with(&link->base, link->remote->sid, "election"))
             zk_election_link_close(link);
 }
 
@@ -384,7 +384,7 @@ bool zk_peers_election_tick(zk_peers_t *peers)
     for (remote = peers->remotes; remote != NULL; remote = remote->next)
         busy = zk_remote_tick(remote) || busy;
     for (link = peers->election_links; link != NULL; link = link->next) {
-        if (!link->dead && link->base.login != NULL) {
+        if (!link->dead && (link->base.login != NULL || zk_peer_origin_is_pending(&link->base))) {
             zk_election_link_end_silence(link);
             zk_election_link_continue(link);
         }

@@ -86,15 +86,12 @@ static bool is_whom_it_claims(zk_learner_link_t *link, const uint8_t *packet, si
 {
     enum { DATA_AT = 16, SID_BYTES = 8 }; /* after type, zxid and length */
     uint32_t type = zk_get_u32(packet);
-    const zk_endpoint_t *known;
-    int count;
 
     if (link->base.dialled || (type != ZK_PACKET_FOLLOWERINFO && type != ZK_PACKET_OBSERVERINFO) ||
         size < DATA_AT + SID_BYTES)
         return true;
     link->sid = (int64_t)zk_get_u64(packet + DATA_AT);
-    known = zk_peers_told(link->base.peers, link->sid, &count);
-    return zk_peer_link_is_with(&link->base, link->sid, known, count, "quorum");
+    return zk_peer_link_is_with(&link->base, link->sid, "quorum");
 }
 
 static bool deliver_run(zk_learner_link_t *link, const uint8_t *data, size_t size, size_t *used)
@@ -150,7 +147,7 @@ static size_t deliver_packet(zk_learner_link_t *link, const uint8_t *data, size_
 static size_t deliver(zk_learner_link_t *link, const uint8_t *data, size_t size)
 {
     size_t used = 0;
-    bool again = true;
+    bool again = zk_peer_origin_continue(&link->base);
 
     link->needed = 1;
     while (again && used < size && link->state == ZK_LEARNER_OPEN && !link->paused)

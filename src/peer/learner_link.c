@@ -36,7 +36,8 @@ static void watch(zk_learner_link_t *link)
 
     if (link->state == ZK_LEARNER_BROKEN)
         return;
-    if (link->state == ZK_LEARNER_LINGER || link->state == ZK_LEARNER_CLOSING || !link->paused)
+    if (link->state == ZK_LEARNER_LINGER || link->state == ZK_LEARNER_CLOSING ||
+        (!link->paused && !zk_peer_origin_is_pending(&link->base)))
         want |= ZK_NET_GUEST_READ;
     if (link->base.is_blocked)
         want |= ZK_NET_GUEST_WRITE;
@@ -272,6 +273,15 @@ bool zk_peers_is_open(const zk_peers_t *peers, uint64_t number)
     return find_open(peers, number) != NULL;
 }
 
+bool zk_peers_link_matches(const zk_peers_t *peers, uint64_t number, const zk_member_t *member, zk_note_t *note)
+{
+    const zk_learner_link_t *link = find_open(peers, number);
+
+    if (link == NULL)
+        zk_note(note, APR_SUCCESS, "its connection has been closed");
+    return link != NULL && zk_peer_link_matches(&link->base, member, note);
+}
+
 void zk_peers_await_drained(zk_peers_t *peers, uint64_t number)
 {
     zk_learner_link_t *link = find_open(peers, number);
@@ -384,6 +394,11 @@ bool zk_peers_learner_tick(zk_peers_t *peers)
             busy = true;
             zk_learner_link_continue_login(link);
         }
+        if (zk_peer_origin_is_pending(&link->base)) {
+            busy = true;
+            link->waiting = zk_peer_origin_continue(&link->base);
+            watch(link);
+        }
         if (link->waiting)
             zk_learner_link_deliver_waiting(link);
         if (is_drained(link)) {
@@ -419,7 +434,7 @@ void zk_peers_learner_refresh(zk_peers_t *peers)
 
     for (link = peers->learners; link != NULL; link = link->next)
         if (link->state == ZK_LEARNER_OPEN && zk_peers_find(peers, link->sid) != NULL &&
-            !zk_peer_link_is_with(&link->base, link->sid, NULL, 0, "quorum"))
+            !zk_peer_link_is_with(&link->base, link->sid, "quorum"))
             zk_learner_link_break(link);
 }
 

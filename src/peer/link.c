@@ -78,6 +78,7 @@ void zk_peer_link_close(zk_peer_link_t *link)
     if (link->guest != NULL)
         zk_net_guest_remove(link->guest);
     link->guest = NULL;
+    zk_peer_origin_drop(link);
     zk_stream_close(&link->stream);
 }
 
@@ -115,14 +116,12 @@ bool zk_peer_link_log_tls(const zk_peer_link_t *link, int64_t sid, const char *p
     return true;
 }
 
-bool zk_peer_link_is_with(const zk_peer_link_t *link, int64_t sid, const zk_endpoint_t *known,
-                          int count, const char *port)
+bool zk_peer_link_is_with(const zk_peer_link_t *link, int64_t sid, const char *port)
 {
     const zk_peers_sasl_t *sasl = &link->peers->options.sasl;
     zk_note_t note;
 
-    if (link->checks_host &&
-        !zk_peer_is_server(link->peers, &link->stream, sid, known, count, &note)) {
+    if (link->checks_host && !zk_peer_link_is_certified(link, sid, &note)) {
         zk_peer_link_refuse(link, sid, port, false, note.text);
         return false;
     }

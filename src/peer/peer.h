@@ -24,6 +24,7 @@
 #include "net/net.h"
 #include "sasl/acceptor.h"
 #include "sasl/initiator.h"
+#include "transport/proof.h"
 #include "transport/resolver.h"
 
 /* How servers prove by SASL who they are. */
@@ -62,6 +63,7 @@ typedef struct zk_peers_options {
     const zk_layer_t *dial_layer, *accept_layer;
     /* A certificate shown on such a connection has to be for a host of the server that shows it. */
     bool checks_dialled, checks_accepted;
+    bool has_client_key_store; /* servers connect with separate certificates, which may be for clients only */
     zk_peers_sasl_t sasl;
     bool asks_reverse_dns; /* where the list has an address, its name counts as well */
     zk_lookup_ask_fn_t *resolve; /* resolves the hosts of other servers; NULL: the system resolver */
@@ -105,6 +107,12 @@ apr_status_t zk_peers_create(zk_peers_t **peers, const zk_peers_options_t *optio
  * (may be NULL); both are held.  Our own ports move when our addresses in SERVERS change. */
 void zk_peers_use_servers(zk_peers_t *peers, const zk_server_list_t *servers,
                           const zk_server_list_t *next);
+
+/* Would the learner on LINK stay connected if MEMBER were its line in the server list?  NOTE says why not. */
+bool zk_peers_link_matches(const zk_peers_t *peers, uint64_t link, const zk_member_t *member, zk_note_t *note);
+/* Is the certificate PROOF for a host of MEMBER, or does MEMBER have only wildcard addresses?  NOTE says why not. */
+bool zk_peers_proof_matches(const zk_peers_t *peers, const zk_proof_t *proof, const zk_member_t *member,
+                            zk_note_t *note);
 
 /* Queue a notification for SID (not self), replacing one that waits for a blocked or missing link; connects when
  * there is no link. */

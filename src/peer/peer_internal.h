@@ -5,6 +5,7 @@
  *   connect.c          connects to a server, at any of its addresses
  *   hostnames.c        keeps the last known addresses of the other servers
  *   identity.c         compares certificates with the server list
+ *   origin.c           compares other certificates with the address of their connection
  *   login.c            lets servers log in to each other by SASL
  *   principal.c        compares Kerberos principals with the server list
  *   reverse_names.c    finds names of addresses in the list, if that is allowed
@@ -74,6 +75,7 @@ enum {
     ZK_PEER_STRANGERS_MAX = 256, /* servers in no list that we keep track of */
     ZK_PEER_LEARNERS_MAX = 1024,
     ZK_PEER_LOOKUPS_MAX = 512, /* names being looked up: a lookup may outlast several attempts */
+    ZK_PEER_ORIGIN_LOOKUPS_MAX = 256, /* for origin.c, apart from those for members */
     ZK_PEER_READ_BYTES = 128 * 1024,
     ZK_PEER_HOST_BYTES = 256,
     ZK_PEER_SHOWN_BYTES = ZK_PEER_HOST_BYTES + ZK_IP_BYTES + 16
@@ -148,12 +150,38 @@ void zk_dial_drop(zk_dial_t *dial);
 
 /* ---- identity.c ---- */
 
-/* Is the certificate that the other side of STREAM has shown for a host of server SID?  In the lists,
- * that is one of its line; for a server that is in none, one of the COUNT addresses in KNOWN, which it
- * gives as its own, or that of its socket; any host if it gives none.  True if no certificate was shown: whether one
- * has to be is for the layer to decide.  NOTE says what helps. */
-bool zk_peer_is_server(zk_peers_t *peers, const zk_stream_t *stream, int64_t sid,
-                       const zk_endpoint_t *known, int count, zk_note_t *note);
+struct zk_peer_link;
+
+/* The certificate that the other side of STREAM has shown, or NULL.  The layer decides whether one is required, so the
+ * checks below pass without one.  If they fail, NOTE says what helps. */
+const zk_proof_t *zk_peer_certificate(const zk_stream_t *stream);
+/* Is the certificate of STREAM, which we have opened to HOST, for a host of server SID?  HOST counts only if SID is in
+ * no list. */
+bool zk_peer_is_server(zk_peers_t *peers, const zk_stream_t *stream, int64_t sid, const char *host, zk_note_t *note);
+/* Does the certificate of LINK allow the other side to be server SID? */
+bool zk_peer_link_is_certified(const struct zk_peer_link *link, int64_t sid, zk_note_t *note);
+/* Is that certificate for a host of MEMBER, a line that is in no list yet? */
+bool zk_peer_link_matches(const struct zk_peer_link *link, const zk_member_t *member, zk_note_t *note);
+/* Is PROOF for a host of any listed server? */
+bool zk_peers_lists_host_of(const zk_peers_t *peers, const zk_proof_t *proof);
+/* Does the usage of PROOF exclude servers, in an ensemble whose servers do not connect with such certificates? */
+bool zk_peers_is_client_certificate(const zk_peers_t *peers, const zk_proof_t *proof);
+
+/* ---- origin.c ---- */
+
+typedef struct zk_peer_origin {
+    bool has_begun;
+    bool is_verified;               /* the other side is a host that its certificate names */
+    zk_lookup_t *forward, *reverse; /* in progress: of the certificate's names, and of the connection's address */
+    int names_count;                /* in `forward` */
+} zk_peer_origin_t;
+
+/* Begin or continue to verify LINK, which is open and has received data.  False while lookups are in progress: the
+ * caller then keeps that data, reads no more, and calls this again in each tick. */
+bool zk_peer_origin_continue(struct zk_peer_link *link);
+/* True if the last such call has returned false. */
+bool zk_peer_origin_is_pending(const struct zk_peer_link *link);
+void zk_peer_origin_drop(struct zk_peer_link *link);
 
 /* ---- reverse_names.c ---- */
 
@@ -166,6 +194,8 @@ typedef struct zk_reverse_name {
 
 /* Begin to look up the names of the addresses in LIST (may be NULL), if the options say so. */
 void zk_peers_ask_names(zk_peers_t *peers, const zk_server_list_t *list);
+/* The same for the address IP of a server that has been admitted, and that a new list may have. */
+void zk_peers_ask_name(zk_peers_t *peers, const char *ip);
 /* The name of HOST, an address of the list; NULL: none, or not known yet. */
 const char *zk_peers_reverse_name(const zk_peers_t *peers, const char *host);
 void zk_peers_free_names(zk_peers_t *peers);
@@ -232,6 +262,7 @@ typedef struct zk_peer_link {
     bool has_received;
     bool is_blocked;  /* the stream accepts no more output at present */
     bool checks_host; /* a certificate has to be for a host of the server that we are linked with */
+    zk_peer_origin_t origin;
     char ip[ZK_IP_BYTES];
     uint16_t port;
 } zk_peer_link_t;
@@ -256,10 +287,8 @@ void zk_peer_link_refuse(const zk_peer_link_t *link, int64_t sid, const char *po
 /* The SIZE bytes at DATA, which LINK received, make no sense: if they are TLS, log that and return true. */
 bool zk_peer_link_log_tls(const zk_peer_link_t *link, int64_t sid, const char *port,
                           const uint8_t *data, size_t size);
-/* May the other side of LINK be server SID, by its certificate, of which KNOWN is as for zk_peer_is_server, and by
- * its login?  Logs it if not. */
-bool zk_peer_link_is_with(const zk_peer_link_t *link, int64_t sid, const zk_endpoint_t *known,
-                          int count, const char *port);
+/* May the other side of LINK be server SID, by its certificate and by its login?  Logs it if not. */
+bool zk_peer_link_is_with(const zk_peer_link_t *link, int64_t sid, const char *port);
 void zk_peer_link_free(zk_peer_link_t *link);
 /* Make a pool for one connection. */
 apr_pool_t *zk_peers_subpool(zk_peers_t *peers);
@@ -377,9 +406,6 @@ zk_peer_snapshot_scan_t zk_peer_snapshot_feed(zk_peer_snapshot_t *snapshot, cons
 
 typedef struct zk_remote zk_remote_t;
 
-/* The addresses that server SID gave as its own in its last initial message; *COUNT may be 0. */
-const zk_endpoint_t *zk_peers_told(const zk_peers_t *peers, int64_t sid, int *count);
-
 /* ---- election_link.c ---- */
 
 typedef struct zk_election_link zk_election_link_t;
@@ -435,7 +461,7 @@ struct zk_peers {
     zk_peers_options_t options;
     zk_peers_handlers_t handlers;
     zk_net_t *net;
-    zk_resolver_t *resolver;
+    zk_resolver_t *resolver, *origin_resolver;
     int64_t now_ms;
     bool is_settled; /* see zk_peers_set_settled */
     zk_peer_port_t *election_ports, *quorum_ports, *observer_ports;

@@ -37,6 +37,7 @@ static apr_status_t release(void *baton)
     zk_hostnames_free(peers->hostnames);
     zk_peers_await_logins(peers);
     zk_resolver_destroy(peers->resolver);
+    zk_resolver_destroy(peers->origin_resolver);
     zk_buffer_free(&peers->hello);
     zk_free(peers->input);
     zk_server_list_release(peers->options.servers);
@@ -134,6 +135,7 @@ apr_status_t zk_peers_create(zk_peers_t **out, const zk_peers_options_t *options
         zk_server_list_hold(options->next_servers);
     apr_pool_create_ex(&peers->pool, pool, zk_pool_abort, NULL);
     peers->resolver = zk_resolver_create(ZK_PEER_LOOKUPS_MAX, wake, net);
+    peers->origin_resolver = zk_resolver_create(ZK_PEER_ORIGIN_LOOKUPS_MAX, wake, net);
     peers->input = zk_malloc(ZK_PEER_READ_BYTES);
     peers->now_ms = plat_monotonic_ms();
     peers->next_number = 1;

@@ -31,14 +31,6 @@ zk_remote_t *zk_remote_get(zk_peers_t *peers, int64_t sid)
     return remote;
 }
 
-const zk_endpoint_t *zk_peers_told(const zk_peers_t *peers, int64_t sid, int *count)
-{
-    const zk_remote_t *remote = zk_remote_find(peers, sid);
-
-    *count = remote != NULL ? remote->told_count : 0;
-    return remote != NULL ? remote->told : NULL;
-}
-
 void zk_remote_free(zk_remote_t *remote)
 {
     if (remote->dial != NULL)

@@ -1,7 +1,7 @@
 /* reverse_names.c -- finds the names of servers that the list has by their addresses in digits.
  *
- * Only for ssl.quorum.allowReverseDnsLookup.  The addresses are those of the list, never that of a connection, so
- * that a name server which lies can not make another host a member; and a name counts only if it leads back to
+ * Only for ssl.quorum.allowReverseDnsLookup.  A name counts only for an address in the list, never for that of a
+ * connection, so that a name server which lies can not make another host a member; and only if it leads back to
  * the address.  The last known name stays valid until a lookup returns another one. */
 #include "peer/peer_internal.h"
 
@@ -19,12 +19,11 @@ static zk_reverse_name_t *find(const zk_peers_t *peers, const char *ip)
     return one;
 }
 
-/* Ask for the name of the address IP, unless that was done within the last minute. */
-static void ask(zk_peers_t *peers, const char *ip)
+void zk_peers_ask_name(zk_peers_t *peers, const char *ip)
 {
     zk_reverse_name_t *one = find(peers, ip);
 
-    if (one != NULL && peers->now_ms - one->cache.started_ms < ZK_PEER_REVERSE_MS)
+    if (!peers->options.asks_reverse_dns || (one != NULL && peers->now_ms - one->cache.started_ms < ZK_PEER_REVERSE_MS))
         return;
     if (one == NULL) {
         one = zk_calloc(1, sizeof(*one));
@@ -40,12 +39,12 @@ void zk_peers_ask_names(zk_peers_t *peers, const zk_server_list_t *list)
     int32_t i;
     int32_t j;
 
-    if (!peers->options.asks_reverse_dns || list == NULL)
+    if (list == NULL)
         return;
     for (i = 0; i < list->count; i++)
         for (j = 0; j < list->members[i].addresses_count; j++)
             if (zk_host_is_numeric(list->members[i].addresses[j].host))
-                ask(peers, list->members[i].addresses[j].host);
+                zk_peers_ask_name(peers, list->members[i].addresses[j].host);
 }
 
 const char *zk_peers_reverse_name(const zk_peers_t *peers, const char *host)

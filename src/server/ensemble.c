@@ -218,6 +218,8 @@ apr_status_t zk_ensemble_open(zk_peers_t **peers, const zk_config_t *config, zk_
         .asks_reverse_dns = config->quorum_ssl_reverse_lookup,
         .checks_dialled = config->quorum_ssl_verifies,
         .checks_accepted = config->quorum_ssl_verifies && config->quorum_ssl_verifies_accepted,
+        .has_client_key_store =
+            config->quorum_ssl_client_key_store != NULL && config->quorum_ssl_client_key_store[0] != '\0',
     };
 
     if (config->ssl_quorum)

@@ -105,7 +105,9 @@ static void describe_all(zk_tls_report_t *report, const zk_tls_contexts_t *conte
 
 void zk_tls_describe(zk_tls_report_t *report, const zk_tls_t *tls, apr_pool_t *pool)
 {
+    apr_thread_mutex_lock(tls->lock);
     describe_all(report, &tls->contexts, &tls->settings, tls->warnings, pool);
+    apr_thread_mutex_unlock(tls->lock);
 }
 
 void zk_tls_set_judge(zk_tls_t *tls, zk_tls_judge_t *judge, const void *baton)

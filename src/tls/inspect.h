@@ -25,7 +25,7 @@ typedef struct zk_tls_report {
         *warnings; /* of const char *: what is unwise or left out, each with its key */
 } zk_tls_report_t;
 
-/* Describe TLS in POOL, before another thread uses it.  The warnings live as long as TLS. */
+/* Describe the present certificates of TLS in POOL.  The warnings live as long as TLS. */
 void zk_tls_describe(zk_tls_report_t *report, const zk_tls_t *tls, apr_pool_t *pool);
 
 /* Describe in POOL what SETTINGS name.  Fails as zk_tls_create does. */

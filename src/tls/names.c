@@ -200,6 +200,15 @@ static void read_hosts(const X509 *certificate, apr_array_header_t *names,
     GENERAL_NAMES_free(all);
 }
 
+static zk_proof_usage_t read_usage(const X509 *certificate)
+{
+    uint32_t usage = X509_get_extended_key_usage((X509 *)(uintptr_t)certificate);
+
+    if (usage == UINT32_MAX)
+        return ZK_PROOF_ANY_USAGE;
+    return (usage & XKU_SSL_SERVER) != 0 ? ZK_PROOF_SERVER_USAGE : ZK_PROOF_CLIENT_USAGE;
+}
+
 void zk_tls_names_read(zk_proof_facts_t *facts, const X509 *certificate, apr_pool_t *pool)
 {
     const X509_NAME *subject = X509_get_subject_name(certificate);
@@ -213,6 +222,7 @@ void zk_tls_names_read(zk_proof_facts_t *facts, const X509 *certificate, apr_poo
     facts->common_name = common_name(subject, pool);
     facts->dns_names = (const char *const *)names->elts;
     facts->addresses = (const char *const *)addresses->elts;
+    facts->usage = read_usage(certificate);
 }
 
 const char *zk_tls_names_line(const X509 *certificate, apr_pool_t *pool)

@@ -43,6 +43,7 @@ zk_proof_t *zk_proof_create(const zk_proof_facts_t *facts)
     proof->facts.common_name = apr_pstrdup(pool, facts->common_name);
     proof->facts.dns_names = copy_list(facts->dns_names, pool);
     proof->facts.addresses = copy_list(facts->addresses, pool);
+    proof->facts.usage = facts->usage;
     return proof;
 }
 

@@ -8,6 +8,13 @@
 
 typedef struct zk_proof zk_proof_t;
 
+/* Whether the extended key usage of a certificate includes servers. */
+typedef enum zk_proof_usage {
+    ZK_PROOF_ANY_USAGE,    /* it has no such extension */
+    ZK_PROOF_SERVER_USAGE, /* it has serverAuth, and perhaps others */
+    ZK_PROOF_CLIENT_USAGE  /* it has only others */
+} zk_proof_usage_t;
+
 /* What a layer knows at the end of its handshake; lists end with NULL. */
 typedef struct zk_proof_facts {
     const char *protocol; /* "TLSv1.3" */
@@ -17,6 +24,7 @@ typedef struct zk_proof_facts {
     const char *common_name;      /* the last one of the subject */
     const char *const *dns_names; /* subject alternative names */
     const char *const *addresses; /* the same, in digits */
+    zk_proof_usage_t usage;
 } zk_proof_facts_t;
 
 /* Create a proof with copies of FACTS.  The caller owns its one reference. */

@@ -11,6 +11,7 @@
 
 /* Hosts of the certificates of servers that connect, and of those that are connected to; NULL: plain. */
 static const char *dialler_host, *acceptor_host;
+static zk_proof_usage_t dialler_usage;
 static const char *failure; /* of every stream that is read */
 
 static apr_status_t begin(const zk_layer_t *layer, zk_stream_t *stream, const char *name)
@@ -24,7 +25,8 @@ static apr_status_t begin(const zk_layer_t *layer, zk_stream_t *stream, const ch
                                     .subject = "CN=test",
                                     .common_name = "test",
                                     .dns_names = is_name ? addresses : none,
-                                    .addresses = is_name ? none : addresses};
+                                    .addresses = is_name ? none : addresses,
+                                    .usage = name != NULL ? ZK_PROOF_ANY_USAGE : dialler_usage};
 
     (void)layer;
     stream->state = host != NULL ? zk_proof_create(&facts) : NULL;
@@ -79,6 +81,7 @@ static void setup(void)
 {
     peer_setup_with(&labels);
     dialler_host = acceptor_host = failure = NULL;
+    dialler_usage = ZK_PROOF_ANY_USAGE;
     zk_test_begin_log(ZK_LOG_ERROR);
 }
 
@@ -215,7 +218,7 @@ static void a_server_that_joins_is_compared_again_when_the_list_has_it(void)
 
 static void a_learner_is_compared_when_a_proposed_list_has_it(void)
 {
-    dialler_host = "elsewhere";
+    dialler_host = "10.0.0.1";
     acceptor_host = "localhost";
     peer_start_in(2, without_three, 0);
     peer_start_in(3, hosts, 0);
@@ -228,7 +231,74 @@ static void a_learner_is_compared_when_a_proposed_list_has_it(void)
     send_info(3);
     CU_ASSERT_TRUE(peer_pump_until(&servers[2].gone, 1));
     CU_ASSERT_EQUAL(servers[2].packets, 1);
-    CU_ASSERT_EQUAL(count_logged("for elsewhere, but server 3 is 127.0.0.1"), 1);
+    CU_ASSERT_EQUAL(count_logged("for 10.0.0.1, but server 3 is 127.0.0.1"), 1);
+}
+
+/* Every connection comes from 127.0.0.1, whose reverse DNS name is localhost. */
+static apr_status_t resolve(apr_sockaddr_t **address, const char *name, uint16_t port, apr_pool_t *pool)
+{
+    if (strcmp(name, "nowhere") == 0)
+        return APR_EGENERAL;
+    return zk_lookup_ask_system(address, strncmp(name, "far", 3) == 0 ? "192.0.2.7" : "127.0.0.1", port, pool);
+}
+
+#define ONE_AND_TWO "server.1=farmember:22001:22011\nserver.2=0.0.0.0:22002:22012\n"
+
+/* Server 3 connects to both ports of server 2, whose list is LIST. */
+static void check_admission(const char *list, const char *host, zk_proof_usage_t usage, bool is_admitted)
+{
+    peer_teardown();
+    setup();
+    dialler_host = host;
+    dialler_usage = usage;
+    acceptor_host = "127.0.0.1";
+    peer_resolve_with(resolve);
+    peer_start_in(2, list, 0);
+    peer_start_in(3, "server.2=127.0.0.1:22002:22012\nserver.3=127.0.0.1:22003:22013\n", 0);
+    peer_notify(3, 2, "vote");
+    CU_ASSERT_TRUE(is_admitted ? peer_pump_until(&servers[2].notifications, 1)
+                               : peer_pump_until_logged("election port) refused"));
+    zk_peers_listen(servers[2].peers);
+    zk_peers_connect(servers[3].peers, 2, false);
+    CU_ASSERT_TRUE(peer_pump_until(&servers[3].connected, 1));
+    send_info(3);
+    CU_ASSERT_TRUE(peer_pump_until(is_admitted ? &servers[2].packets : &servers[2].gone, 1));
+    CU_ASSERT_EQUAL(servers[2].notifications > 0, is_admitted);
+    CU_ASSERT_EQUAL(servers[2].packets, is_admitted);
+}
+
+static void an_unlisted_server_needs_a_certificate_for_its_address_or_for_a_server(void)
+{
+    static const struct {
+        const char *host;
+        bool is_admitted[3]; /* by zk_proof_usage_t: any, server, client */
+    } cases[] = {
+        {"127.0.0.1", {true, true, true}},    {"localhost", {true, true, false}}, {"alias", {true, true, false}},
+        {"farmember", {true, true, false}},   {"far", {false, true, false}},     {"192.0.2.7", {false, true, false}},
+        {"nowhere", {false, false, false}},
+    };
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
+        for (int usage = 0; usage < 3; usage++)
+            check_admission(ONE_AND_TWO, cases[i].host, (zk_proof_usage_t)usage, cases[i].is_admitted[usage]);
+}
+
+static void a_client_certificate_for_a_listed_host_counts_only_from_that_host(void)
+{
+    check_admission(ONE_AND_TWO "server.3=far:22003:22013\n", "far", ZK_PROOF_CLIENT_USAGE, false);
+    check_admission(ONE_AND_TWO "server.3=far:22003:22013\n", "far", ZK_PROOF_ANY_USAGE, true);
+    check_admission(ONE_AND_TWO "server.3=alias:22003:22013\n", "alias", ZK_PROOF_CLIENT_USAGE, true);
+}
+
+/* It closes its connection after the initial message, without waiting for the lookups. */
+static void an_unlisted_server_with_a_smaller_id_is_called_back(void)
+{
+    dialler_host = acceptor_host = "localhost";
+    peer_start_in(3, "server.1=10.0.0.1:22001:22011\nserver.3=127.0.0.1:22003:22013\n", 0);
+    peer_start_in(2, "server.2=localhost:22002:22012\nserver.3=localhost:22003:22013\n", 0);
+    peer_notify(2, 3, "vote");
+    CU_ASSERT_TRUE(peer_pump_until(&servers[3].notifications, 1));
+    CU_ASSERT_EQUAL(count_logged("refused"), 0);
 }
 
 static void the_reason_of_the_layer_is_logged_once_and_not_tried_without_pause(void)
@@ -271,6 +341,11 @@ static void the_log_names_the_address_that_the_own_host_leads_to(void)
 }
 
 static const zk_test_t tests[] = {
+    {"an unlisted server needs a certificate for its address or for a server",
+     an_unlisted_server_needs_a_certificate_for_its_address_or_for_a_server},
+    {"a client certificate for a listed host counts only from that host",
+     a_client_certificate_for_a_listed_host_counts_only_from_that_host},
+    {"an unlisted server with a smaller id is called back", an_unlisted_server_with_a_smaller_id_is_called_back},
     {"a learner is compared when a proposed list has it", a_learner_is_compared_when_a_proposed_list_has_it},
     {"a wildcard line takes the certificate of the connection's address only",
      a_wildcard_line_takes_the_certificate_of_the_connections_address_only},

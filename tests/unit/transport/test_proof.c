@@ -9,7 +9,7 @@ static bool holds(const char *common_name, const char *const *names, const char 
                   const char *host)
 {
     zk_proof_facts_t facts = {"TLSv1.3", "TLS_AES_256_GCM_SHA384", "O=Example", common_name, names,
-                              addresses};
+                              addresses, ZK_PROOF_ANY_USAGE};
     zk_proof_t *proof = zk_proof_create(&facts);
     bool result = zk_proof_is_for(proof, host);
 
@@ -57,7 +57,7 @@ static void a_common_name_counts_only_alone(void)
 
 static void without_a_certificate_nothing_holds(void)
 {
-    zk_proof_facts_t facts = {"TLSv1.3", "TLS_AES_256_GCM_SHA384", NULL, NULL, NULL, NULL};
+    zk_proof_facts_t facts = {"TLSv1.3", "TLS_AES_256_GCM_SHA384", NULL, NULL, NULL, NULL, ZK_PROOF_ANY_USAGE};
     zk_proof_t *proof = zk_proof_create(&facts);
 
     CU_ASSERT_FALSE(zk_proof_is_for(zk_proof_hold(proof), "localhost"));
