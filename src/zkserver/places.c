@@ -178,31 +178,22 @@ static bool is_of_system(const char *path, apr_pool_t *pool)
     return system != NULL && lies_in(path, system) && !(parent != NULL && lies_in(parent, below(system, "Temp", pool)));
 }
 
-/* PATH without `..`, with native separators, and without one at the end. */
-static const char *normalise(const char *path, apr_pool_t *pool)
+static bool lies_in_variable(const char *path, const char *name, apr_pool_t *pool)
 {
-    char *whole = apr_pstrdup(pool, zk_verb_absolute(path, pool));
+    char *value = NULL;
 
-    for (size_t length = strlen(whole); length > 1 && is_separator(whole[length - 1]); length--)
-        whole[length - 1] = '\0';
-    return whole;
+    return apr_env_get(&value, name, pool) == APR_SUCCESS && *value != '\0' && lies_in(path, tidy(value, pool));
 }
 
 bool zk_places_is_temporary(const char *path, apr_pool_t *pool)
 {
-    static const char *const variables[] = {"TMPDIR", "TMP", "TEMP"};
     const char *system = plat_rights_system_folder(pool);
 
-    path = normalise(path, pool);
-    for (size_t i = 0; i < sizeof(variables) / sizeof(variables[0]); i++) {
-        char *value = NULL;
-
-        if (apr_env_get(&value, variables[i], pool) == APR_SUCCESS && *value != '\0' &&
-            lies_in(path, normalise(value, pool)))
-            return true;
-    }
-    return system != NULL ? lies_in(path, below(system, "Temp", pool))
-                          : lies_in(path, "/tmp") || lies_in(path, "/var/tmp");
+    path = tidy(path, pool);
+    if (system == NULL)
+        return lies_in(path, "/tmp") || lies_in(path, "/var/tmp") || lies_in_variable(path, "TMPDIR", pool);
+    return lies_in(path, below(system, "Temp", pool)) || lies_in_variable(path, "TEMP", pool) ||
+           lies_in_variable(path, "TMP", pool);
 }
 
 /* ---- what a user has put into an installation ---- */

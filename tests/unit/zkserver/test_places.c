@@ -1,5 +1,6 @@
-/* test_places.c -- tests that a folder which cannot be listed does not count as empty. */
+/* test_places.c -- tests that a folder which cannot be listed does not count as empty, and which are temporary. */
 #include <string.h>
+#include <apr_env.h>
 
 #include "lib/texts.h"
 #include "lib/zk_test.h"
@@ -26,7 +27,29 @@ static void a_folder_that_cannot_be_listed_may_have_anything(void)
     CU_ASSERT_TRUE(planted != NULL && strstr(planted, "cannot be listed") != NULL);
 }
 
+static void temporary_directories_are_recognised(void)
+{
+    apr_pool_t *pool = zk_test_pool();
+    const char *variable = plat_rights_are_ours() ? "TEMP" : "TMPDIR";
+    char *before = NULL;
+
+    (void)apr_env_get(&before, variable, pool);
+    apr_env_set(variable, "/srv/scratch/", pool);
+    CU_ASSERT_TRUE(zk_places_is_temporary("/srv/scratch/zk", pool));
+    CU_ASSERT_FALSE(zk_places_is_temporary("/srv/scratch2", pool));
+    CU_ASSERT_FALSE(zk_places_is_temporary("/tmp/../srv/zk", pool));
+    if (!plat_rights_are_ours()) {
+        CU_ASSERT_TRUE(zk_places_is_temporary("/tmp", pool));
+        CU_ASSERT_TRUE(zk_places_is_temporary("/srv/..//var/tmp/zk", pool));
+    }
+    if (before != NULL)
+        apr_env_set(variable, before, pool);
+    else
+        apr_env_delete(variable, pool);
+}
+
 static const zk_test_t tests[] = {
+    {"temporary directories are recognised", temporary_directories_are_recognised},
     {"a folder that cannot be listed may have anything", a_folder_that_cannot_be_listed_may_have_anything},
     {NULL, NULL}};
 
