@@ -19,7 +19,7 @@ bool zk_extra_find(zk_extra_t *extra, const char *snapshot_dir, int64_t zxid, ap
 /* Remove the marks below ZXID whose snapshots are gone. */
 void zk_extra_tidy(const char *snapshot_dir, int64_t zxid, apr_pool_t *scratch);
 
-/* Remove the zeros after the records of the finished LOG.  One that is damaged stays as it is. */
+/* Remove the zeros after the records of the finished LOG.  One whose last record is torn stays as it is. */
 void zk_extra_cut_padding(const zk_data_file_t *log, apr_pool_t *scratch);
 
 #endif

@@ -479,6 +479,8 @@ static apr_status_t skip_zeros(zk_txnlog_reader_t *reader, int64_t *offset, uint
         size_t i = 0;
         apr_status_t rv = read_at(reader, *offset, block, WINDOW_BYTES, &got, note);
 
+        if (rv == APR_SUCCESS && got == 0 && *offset < reader->size) /* a server has cut the padding meanwhile */
+            reader->size = *offset;
         if (rv != APR_SUCCESS || got == 0)
             return rv;
         while (got - i >= sizeof(uint64_t)) {

@@ -2,6 +2,7 @@
 #include "store_fixture.h"
 
 #include "store/extra.h"
+#include "store/txnlog_end.h"
 
 static zk_extra_t found;
 
@@ -52,6 +53,52 @@ static void a_log_with_more_than_zeros_after_its_records_is_not_cut(void)
     CU_ASSERT_EQUAL(zk_test_size(log.path), log.bytes);
 }
 
+/* zktool and the change feed read logs while the server cuts them. */
+static void a_reader_sees_a_clean_end_if_the_log_is_cut_meanwhile(void)
+{
+    zk_data_file_t log = {.path = NULL};
+    zk_txnlog_reader_t *reader;
+    zk_txnlog_item_t item;
+    zk_txnlog_end_t end;
+
+    for (int cut_at = 0; cut_at <= 3; cut_at += 3) {
+        fixture_write_log(fixture_store(), 1 + cut_at, 3 + cut_at);
+        log.path = fixture_path(cut_at == 0 ? "log.1" : "log.4");
+        CU_ASSERT_EQUAL_FATAL(zk_txnlog_reader_open(&reader, log.path, 1000, zk_test_pool(), NULL), APR_SUCCESS);
+        for (int i = 0; i <= 3; i++) {
+            if (i == cut_at)
+                zk_extra_cut_padding(&log, zk_test_pool());
+            CU_ASSERT_EQUAL(zk_txnlog_next(reader, &item, NULL), APR_SUCCESS);
+            CU_ASSERT_EQUAL_FATAL(item.find == ZK_TXNLOG_RECORD, i < 3);
+        }
+        CU_ASSERT_EQUAL(zk_test_size(log.path), item.offset);
+        CU_ASSERT_EQUAL(zk_txnlog_judge_end(&end, reader, &item, 3 + cut_at, zk_test_pool(), NULL), APR_SUCCESS);
+        CU_ASSERT_EQUAL(end.verdict, ZK_TXNLOG_CLEAN);
+        zk_txnlog_reader_close(reader);
+    }
+}
+
+/* The padding is searched in blocks of 64 KiB, and the data of a record can be all zeros. */
+static void only_zeros_after_the_last_end_of_a_record_are_cut(void)
+{
+    enum { BLOCK = 64 << 10, SIZE = 3 * BLOCK };
+    static const size_t ends[] = {17, BLOCK - 1, BLOCK, BLOCK + 1, 2 * BLOCK, 2 * BLOCK + 1, SIZE - 1, SIZE};
+    const zk_data_file_t log = {.path = zk_test_path("log.1")};
+
+    for (size_t i = 0; i < sizeof(ends) / sizeof(ends[0]); i++) {
+        uint8_t *bytes = apr_pcalloc(zk_test_pool(), SIZE);
+
+        bytes[14] = ZK_TXNLOG_END_BYTE; /* in the header */
+        zk_test_write(log.path, bytes, SIZE);
+        zk_extra_cut_padding(&log, zk_test_pool());
+        CU_ASSERT_EQUAL(zk_test_size(log.path), SIZE);
+        bytes[16] = bytes[ends[i] - 1] = ZK_TXNLOG_END_BYTE;
+        zk_test_write(log.path, bytes, SIZE);
+        zk_extra_cut_padding(&log, zk_test_pool());
+        CU_ASSERT_EQUAL(zk_test_size(log.path), (int64_t)ends[i]);
+    }
+}
+
 static void an_unreadable_mark_counts(void)
 {
     fixture_store();
@@ -75,6 +122,8 @@ static void a_start_cuts_the_padding_of_the_logs_that_it_reads(void)
 }
 
 static const zk_test_t tests[] = {
+    {"a reader sees a clean end if the log is cut meanwhile", a_reader_sees_a_clean_end_if_the_log_is_cut_meanwhile},
+    {"only zeros after the last end of a record are cut", only_zeros_after_the_last_end_of_a_record_are_cut},
     {"a start cuts the padding of the logs that it reads", a_start_cuts_the_padding_of_the_logs_that_it_reads},
     {"a snapshot is extra only if no regular one has its zxid",
      a_snapshot_is_extra_only_if_no_regular_one_has_its_zxid},
