@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include <apr_lib.h>
+#include <apr_strings.h>
 
 #include "history/subtree.h"
 #include "tree/path.h"
@@ -221,12 +222,22 @@ static apr_status_t read_logs(deletion_search_t *search, zk_note_t *note)
     return rv;
 }
 
+/* The end of a message about something that was not found: where HISTORY begins, unless it is complete. */
+static const char *describe_beginning(const zk_history_t *history, apr_pool_t *pool)
+{
+    if (history->snapshots_count == 0 || zk_history_has_beginning(history))
+        return "";
+    return apr_psprintf(pool, "; the files before zxid 0x%" APR_UINT64_T_HEX_FMT " were purged or are missing, so an "
+                        "earlier deletion needs an archive or a backup", (apr_uint64_t)history->snapshots[0].zxid);
+}
+
 /* Collect the runs from the snapshot with the index FIRST on; -1 is the empty tree before the first transaction.  After
  * a gap in the logs, continue from the next of the COUNT snapshots. */
 static apr_status_t collect_runs(deletion_search_t *search, int64_t first, int64_t count, zk_note_t *note)
 {
     const zk_history_t *history = search->history;
-    apr_status_t rv = zk_note(note, ZK_E_NOT_FOUND, "there is no snapshot of that time in %s", history->folders);
+    apr_status_t rv = zk_note(note, ZK_E_NOT_FOUND, "there is no snapshot of that time in %s%s", history->folders,
+                              count == 0 ? describe_beginning(history, search->pool) : "");
     int64_t reached = -1;
 
     apr_pool_clear(search->pool);
@@ -335,10 +346,10 @@ static apr_status_t find(zk_deletion_t *deletion, deletion_search_t *search, apr
     }
     summarize(deletion, search, pool);
     apr_pool_destroy(search->pool);
-    if (rv == APR_SUCCESS && deletion->whole.count == 0)
-        return zk_note(note, ZK_E_NOT_FOUND, "the logs in %s show no deletion of a persistent znode at or below '%.*s'",
-                       history->folders, (int)search->path.length, search->path.data);
-    return rv;
+    if (rv != APR_SUCCESS || deletion->whole.count > 0)
+        return rv;
+    return zk_note(note, ZK_E_NOT_FOUND, "the logs in %s show no deletion of a persistent znode at or below '%.*s'%s",
+                   history->folders, (int)search->path.length, search->path.data, describe_beginning(history, pool));
 }
 
 apr_status_t zk_deletion_find(zk_deletion_t *deletion, const zk_history_t *history, zk_str_t path, int64_t until,
