@@ -31,6 +31,9 @@ int64_t zk_settings_purge_interval_ms(const zk_config_t *config);
 /* Whether each snapshot is followed by a purge; otherwise only the interval triggers purges. */
 bool zk_settings_purges_often(const zk_config_t *config);
 
+/* Whether a purge spares recent history while the disk has room: only without any autopurge setting. */
+bool zk_settings_spares_history(const zk_config_t *config);
+
 /* The approximate size on disk of a snapshot of BYTES. */
 int64_t zk_settings_packed_bytes(const zk_config_t *config, int64_t bytes);
 

@@ -67,6 +67,7 @@ typedef struct news {
 struct zk_snapshot_thread {
     zk_store_t *store;
     int retain_count;
+    bool spares_history;
     zk_worker_t worker;
     apr_pool_t *pool;
     /* main thread */
@@ -87,6 +88,8 @@ struct zk_snapshot_thread {
     apr_status_t status;
     zk_note_t note;
     zk_space_t spaces[2]; /* of the disks of snapshots and of logs */
+    zk_spared_t spared;
+    int64_t snapshot_bytes; /* of the next one, as of the last check of the space */
     int64_t touched_ms;
     int64_t purge_retry_ms;  /* 0: no purge is put off for a file in use */
     zk_purge_t put_off_kind; /* the most thorough of those that are */
@@ -102,6 +105,8 @@ struct zk_snapshot_thread {
     _Atomic(int64_t) free_bytes, full_in_ms;
     _Atomic(int64_t) job_ms; /* when the current job began; 0: there is none, or it purges, which can take long */
 };
+
+static void trim_history(zk_snapshot_thread_t *thread, int64_t snapshot_bytes);
 
 static bool is_repairable(zk_files_loss_t loss)
 {
@@ -165,6 +170,8 @@ static apr_status_t check_room(zk_snapshot_thread_t *thread, int64_t size)
     int64_t free_bytes;
     char wanted[24], left[24];
 
+    if (!zk_space_fits_snapshot(thread->store, size, &free_bytes))
+        trim_history(thread, size);
     if (zk_space_fits_snapshot(thread->store, size, &free_bytes))
         return APR_SUCCESS;
     zk_space_print_bytes(size, wanted, sizeof(wanted));
@@ -297,7 +304,10 @@ static void attempt_purge(zk_snapshot_thread_t *thread, zk_purge_t kind)
 
     apr_pool_create_ex(&scratch, thread->pool, zk_pool_abort, NULL);
     atomic_store(&thread->job_ms, 0);
-    rv = zk_store_purge_own(thread->store, thread->retain_count, kind, purged, NULL, scratch, &note);
+    if (thread->spares_history)
+        zk_space_measure_room(&thread->spared, thread->store, thread->snapshot_bytes);
+    rv = zk_store_purge_own(thread->store, thread->retain_count, kind, thread->spares_history ? &thread->spared : NULL,
+                            purged, NULL, scratch, &note);
     report_purge(thread, rv, &note);
     thread->was_in_use = plat_status_is_in_use(rv);
     if (thread->purge_retry_ms == 0 || kind >= thread->put_off_kind) {
@@ -316,12 +326,24 @@ static void do_purge(zk_snapshot_thread_t *thread, zk_purge_t kind)
 
 /* ---- free disk space ---- */
 
-static void look(zk_space_t *space, const char *dir)
+/* Spared files give way to other programs, and to a growing tree, long before the space is short. */
+static void trim_history(zk_snapshot_thread_t *thread, int64_t snapshot_bytes)
 {
+    thread->snapshot_bytes = snapshot_bytes;
+    if (thread->spared.files == 0)
+        return;
+    zk_space_measure_room(&thread->spared, thread->store, thread->snapshot_bytes);
+    if (zk_spared_lacks_room(&thread->spared))
+        attempt_purge(thread, ZK_PURGE_LIGHT);
+}
+
+static void look(const zk_snapshot_thread_t *thread, zk_space_t *space, const char *dir)
+{
+    const zk_spared_disk_t disk = space == &thread->spaces[0] ? ZK_SPARED_SNAPSHOTS : ZK_SPARED_LOGS;
     int64_t free_bytes, total_bytes;
 
     if (plat_disk_space(dir, &free_bytes, &total_bytes) == APR_SUCCESS)
-        zk_space_look(space, plat_monotonic_ms(), free_bytes, total_bytes);
+        zk_space_look(space, plat_monotonic_ms(), free_bytes, thread->spared.taken[disk].bytes, total_bytes);
 }
 
 static void warn_of_space(zk_snapshot_thread_t *thread, const zk_space_t *space, const char *dir)
@@ -350,12 +372,12 @@ static int64_t need_bytes(const zk_snapshot_thread_t *thread, const zk_space_t *
 static void look_and_warn(zk_snapshot_thread_t *thread, zk_space_t *space, const char *dir,
                           const snapshot_job_t *job)
 {
-    look(space, dir);
+    look(thread, space, dir);
     if (!zk_space_is_news(space, plat_monotonic_ms(), need_bytes(thread, space, job)))
         return;
     for (int is_thorough = 0; job->may_purge && is_thorough <= 1; is_thorough++) {
         attempt_purge(thread, is_thorough ? ZK_PURGE_THOROUGH : ZK_PURGE_LIGHT);
-        look(space, dir);
+        look(thread, space, dir);
         if (zk_space_level(space, need_bytes(thread, space, job)) == ZK_SPACE_OK)
             return;
     }
@@ -439,11 +461,12 @@ static void do_look(zk_snapshot_thread_t *thread, const snapshot_job_t *job)
         apr_pool_clear(thread->exports);
     if (thread->purge_retry_ms != 0 && plat_monotonic_ms() >= thread->purge_retry_ms)
         attempt_purge(thread, thread->put_off_kind);
+    trim_history(thread, job->size);
     if (job->may_purge)
         relieve_shortage(thread, job->size);
     look_and_warn(thread, &thread->spaces[0], snapshot_dir, job);
     if (strcmp(snapshot_dir, log_dir) != 0) {
-        look(&thread->spaces[1], log_dir);
+        look(thread, &thread->spaces[1], log_dir);
         if (thread->spaces[1].free_bytes != thread->spaces[0].free_bytes)
             look_and_warn(thread, &thread->spaces[1], log_dir, job);
     }
@@ -515,8 +538,8 @@ static apr_status_t stop_cleanup(void *baton)
     return APR_SUCCESS;
 }
 
-apr_status_t zk_snapshot_thread_start(zk_snapshot_thread_t **out, zk_store_t *store,
-                                      int retain_count, zk_workers_t *workers, apr_pool_t *pool, zk_note_t *note)
+apr_status_t zk_snapshot_thread_start(zk_snapshot_thread_t **out, zk_store_t *store, int retain_count,
+                                      bool spares_history, zk_workers_t *workers, apr_pool_t *pool, zk_note_t *note)
 {
     zk_snapshot_thread_t *thread = apr_pcalloc(pool, sizeof(*thread));
     const zk_worker_options_t options = {.name = "zk-snapshot",
@@ -530,6 +553,7 @@ apr_status_t zk_snapshot_thread_start(zk_snapshot_thread_t **out, zk_store_t *st
     zk_needed_watch(store); /* the disk thread can change files before this thread first runs */
     thread->store = store;
     thread->retain_count = retain_count;
+    thread->spares_history = spares_history;
     thread->touched_ms = plat_monotonic_ms();
     atomic_init(&thread->free_bytes, -1);
     atomic_init(&thread->full_in_ms, -1);

@@ -8,6 +8,8 @@
  *   2. The rate is the smallest loss between consecutive periods, which hides bursts.
  *   3. A forecast reaches only REACH times as far ahead as the periods reach back.  The growth between two purges
  *      therefore counts only if it is large compared with the free space.
+ *   4. Spared files (store/spared.h) count as free space.  Other members on the same disk, as in a pseudo-cluster,
+ *      spare as much as this server, so a loss of up to NEIGHBORS times the growth of its spared files is ignored.
  *
  * The length of a period doubles from one time scale to the next, so the same rule detects a disk that fills in minutes
  * and one that fills in months.  A disk that fills within seconds is detected by its free space. */
@@ -29,6 +31,7 @@ enum {
     FULL_BYTES = 4 * 1024 * 1024,
     PERIOD_MS_MIN = 10000,
     REACH = 3,
+    NEIGHBORS = 4,
     MINUTE_MS = 60000,
     HOUR_MS = 3600000,
     WARNING_MS = 24 * HOUR_MS,
@@ -37,12 +40,15 @@ enum {
 
 /* ---- forecast ---- */
 
-static void keep_sample(zk_space_history_t *history, int64_t period_ms, int64_t mono_ms, int64_t free_bytes)
+static void keep_sample(zk_space_history_t *history, int64_t period_ms, int64_t mono_ms, const zk_space_t *space)
 {
+    const int64_t free_bytes = space->free_bytes + space->spared_bytes;
+
     if (history->count == 0 || mono_ms - history->periods[0].began_ms >= period_ms) {
         memmove(history->periods + 1, history->periods, (ZK_SPACE_PERIODS - 1) * sizeof(history->periods[0]));
         history->count += history->count < ZK_SPACE_PERIODS;
         history->periods[0].began_ms = mono_ms;
+        history->periods[0].spared_bytes = space->spared_bytes;
         history->periods[0].free_bytes_max = free_bytes;
     } else if (free_bytes > history->periods[0].free_bytes_max) {
         history->periods[0].free_bytes_max = free_bytes;
@@ -53,7 +59,9 @@ static void keep_sample(zk_space_history_t *history, int64_t period_ms, int64_t 
 static void forecast(zk_space_t *space, const zk_space_history_t *history)
 {
     int64_t observed_ms = history->periods[0].began_ms - history->periods[ZK_SPACE_PERIODS - 1].began_ms;
-    double bytes_per_ms = DBL_MAX;
+    int64_t grown_bytes = space->spared_bytes - history->periods[ZK_SPACE_PERIODS - 1].spared_bytes;
+    double free_bytes = (double)(space->free_bytes + space->spared_bytes);
+    double bytes_per_ms = DBL_MAX, lost_bytes;
 
     if (history->count < ZK_SPACE_PERIODS)
         return;
@@ -64,20 +72,22 @@ static void forecast(zk_space_t *space, const zk_space_history_t *history)
         if (rate < bytes_per_ms)
             bytes_per_ms = rate;
     }
-    if (bytes_per_ms <= 0 || (double)space->free_bytes > bytes_per_ms * (double)observed_ms * (double)REACH)
+    lost_bytes = bytes_per_ms * (double)observed_ms - (double)(grown_bytes > 0 ? NEIGHBORS * grown_bytes : 0);
+    if (bytes_per_ms <= 0 || free_bytes > lost_bytes * (double)REACH)
         return;
     space->bytes_per_s = (int64_t)(bytes_per_ms * 1000);
-    space->full_in_ms = (int64_t)((double)space->free_bytes / bytes_per_ms);
+    space->full_in_ms = (int64_t)(free_bytes / bytes_per_ms);
 }
 
-void zk_space_look(zk_space_t *space, int64_t mono_ms, int64_t free_bytes, int64_t total_bytes)
+void zk_space_look(zk_space_t *space, int64_t mono_ms, int64_t free_bytes, int64_t spared_bytes, int64_t total_bytes)
 {
     space->free_bytes = free_bytes;
+    space->spared_bytes = spared_bytes;
     space->total_bytes = total_bytes;
     space->bytes_per_s = 0;
     space->full_in_ms = -1;
     for (int scale = 0; scale < ZK_SPACE_SCALES; scale++) {
-        keep_sample(&space->scales[scale], (int64_t)PERIOD_MS_MIN << scale, mono_ms, free_bytes);
+        keep_sample(&space->scales[scale], (int64_t)PERIOD_MS_MIN << scale, mono_ms, space);
         if (space->full_in_ms < 0)
             forecast(space, &space->scales[scale]);
     }
@@ -183,6 +193,25 @@ bool zk_space_is_exhausted(const zk_store_t *store, int64_t size)
         plat_disk_free_inodes(zk_store_log_dir(store)) < INODES_MIN)
         return true;
     return zk_space_snapshot_shortage(store, size).missing_bytes > 0 || zk_space_log_shortage(store).missing_bytes > 0;
+}
+
+static zk_disk_amount_t measure_room(const char *dir, int64_t size, int64_t *free_bytes)
+{
+    uint64_t inodes = plat_disk_free_inodes(dir);
+
+    if (!read_free_bytes(dir, free_bytes))
+        *free_bytes = 0;
+    return (zk_disk_amount_t){*free_bytes - ZK_SPACE_LOG_BYTES - 2 * size,
+                              (inodes < INT32_MAX ? (int64_t)inodes : INT32_MAX) - INODES_MIN};
+}
+
+void zk_space_measure_room(zk_spared_t *spared, const zk_store_t *store, int64_t size)
+{
+    int64_t free_bytes;
+
+    spared->room[ZK_SPARED_SNAPSHOTS] = measure_room(zk_store_snapshot_dir(store), size, &free_bytes);
+    spared->is_one_disk = shares_disk(zk_store_log_dir(store), free_bytes);
+    spared->room[ZK_SPARED_LOGS] = measure_room(zk_store_log_dir(store), 0, &free_bytes);
 }
 
 /* ---- messages ---- */

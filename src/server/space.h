@@ -9,6 +9,7 @@
 #include <apr_pools.h>
 
 #include "store/shortage.h"
+#include "store/spared.h"
 
 /* The history has this many consecutive periods at each time scale. */
 enum { ZK_SPACE_SCALES = 14, ZK_SPACE_PERIODS = 6 };
@@ -22,13 +23,16 @@ typedef enum zk_space_level { ZK_SPACE_OK = 0, ZK_SPACE_WARNING = 1, ZK_SPACE_CR
 
 typedef struct zk_space_history {
     struct {
-        int64_t began_ms, free_bytes_max;
+        int64_t began_ms;
+        int64_t free_bytes_max; /* including the spared files */
+        int64_t spared_bytes;   /* when the period began */
     } periods[ZK_SPACE_PERIODS]; /* the current one first */
     int32_t count;
 } zk_space_history_t;
 
 typedef struct zk_space {
     int64_t free_bytes, total_bytes; /* of the last check */
+    int64_t spared_bytes;            /* used by files that the server removes when it needs the space */
     int64_t bytes_per_s;             /* the rate at which it fills; 0: no forecast */
     int64_t full_in_ms;              /* -1: no forecast */
     zk_space_history_t scales[ZK_SPACE_SCALES];
@@ -36,8 +40,9 @@ typedef struct zk_space {
     int64_t told_ms;
 } zk_space_t;
 
-/* The disk has FREE_BYTES of TOTAL_BYTES left at MONO_MS.  To be called about once a second. */
-void zk_space_look(zk_space_t *space, int64_t mono_ms, int64_t free_bytes, int64_t total_bytes);
+/* The disk has FREE_BYTES of TOTAL_BYTES left at MONO_MS, and spared files take SPARED_BYTES.  To be called about once
+ * a second. */
+void zk_space_look(zk_space_t *space, int64_t mono_ms, int64_t free_bytes, int64_t spared_bytes, int64_t total_bytes);
 
 /* True if FREE_BYTES, which is -1 if unknown, is enough for only a few of the largest writes. */
 bool zk_space_is_full(int64_t free_bytes);
@@ -62,6 +67,10 @@ zk_shortage_t zk_space_log_shortage(const zk_store_t *store);
 
 /* Whether STORE lacks the space or the inodes for a snapshot of SIZE bytes or for the log now; no forecast counts. */
 bool zk_space_is_exhausted(const zk_store_t *store, int64_t size);
+
+/* Set the room of SPARED: what the disks of STORE have beyond the level of a warning, if the next snapshot takes SIZE
+ * bytes.  A disk whose free space is unknown has none. */
+void zk_space_measure_room(zk_spared_t *spared, const zk_store_t *store, int64_t size);
 
 /* "1.4 GB" */
 void zk_space_print_bytes(int64_t bytes, char *text, size_t size);

@@ -2,7 +2,8 @@
  *
  * A Java server purges nothing by default, ours does.  An operator who starts ours on such a
  * directory for the first time may only want to try it, so the files there are kept for a day; our
- * own files are purged as usual, so that the disk does not fill.
+ * own files are purged as usual, so that the disk does not fill.  After that day, spared.c may keep them while the
+ * disk has room.
  *
  * The file paddock.keep records this for restarts: which data files are kept (those up to a zxid)
  * and until when.  Java ignores it.  Its time of modification shows when ours last ran here: data
@@ -138,6 +139,11 @@ void zk_store_keep_touch(const zk_store_t *store, apr_pool_t *scratch)
 int64_t zk_store_kept_zxid(const zk_store_t *store, int64_t now_ms)
 {
     return now_ms < store->kept_until_ms ? store->kept_zxid : -1;
+}
+
+int64_t zk_store_foreign_zxid(const zk_store_t *store)
+{
+    return store->kept_until_ms > 0 ? store->kept_zxid : -1;
 }
 
 bool zk_store_is_keeping(const zk_store_t *store)

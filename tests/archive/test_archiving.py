@@ -26,7 +26,8 @@ def archive(folder):
 
 def archiving(kind, archive):
     """A server that begins a new log, and purges, each few thousand transactions; not started yet."""
-    return Server(kind, {'archive.dir': archive, 'archive.keep': '1h', 'archive.maxAge': '1h', 'snapCount': '5000'})
+    return Server(kind, {'archive.dir': archive, 'archive.keep': '1h', 'archive.maxAge': '1h', 'snapCount': '5000',
+                         'autopurge.snapRetainCount': 3})
 
 
 def write(server, count, value=b'x' * 100):

@@ -70,7 +70,7 @@ def test_backups_and_restarts_do_not_shorten_the_past(ours, zkcli, out):
         zkcli(server, 'backup', '-o', out / 'file')
         server.restart()
 
-    server = Server(ours, {'snapCount': '60'}).start()
+    server = Server(ours, {'snapCount': '60', 'autopurge.snapRetainCount': 3}).start()
     first = Path(server.data_dir, 'version-2/log.1')
     for _ in range(6):
         write_back_up_and_restart(1)

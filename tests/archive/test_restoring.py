@@ -92,7 +92,7 @@ def test_changes_are_set_back_and_newer_znodes_stay(server, client, restore):
 
 
 def test_a_large_subtree_comes_back_from_the_archive(ours, folder, restore):
-    server = Server(ours, {'archive.dir': folder, 'snapCount': '1000'}).start()
+    server = Server(ours, {'archive.dir': folder, 'snapCount': '1000', 'autopurge.snapRetainCount': 3}).start()
     client = Client(server)
     client.create('/app')
     for number in range(40):

@@ -102,7 +102,8 @@ def test_the_most_recent_deletion_is_chosen_and_an_earlier_one_is_named(server, 
 
 @pytest.mark.parametrize('has_archive', [True, False])
 def test_a_purged_beginning_is_read_from_the_archive_or_reported(ours, folder, undelete, has_archive):
-    server = Server(ours, {'archive.dir': folder if has_archive else None, 'snapCount': '100'}).start()
+    server = Server(ours, {'archive.dir': folder if has_archive else None, 'snapCount': '100',
+                           'autopurge.snapRetainCount': 3}).start()
     app, before, deleter, log = fill(server), tree(server), Client(server), logs(server)[0]
     delete(deleter, PATHS[4:])
     write_until(app, lambda: not log.exists(), 'the purge of the first log', 10)

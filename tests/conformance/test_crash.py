@@ -28,7 +28,8 @@ pytestmark = pytest.mark.builds('native', 'address', 'thread', 'windows')
 
 @pytest.fixture
 def server(ours):
-    return Server(ours, {'snapCount': '1500', 'tickTime': '500', 'znode.container.checkIntervalMs': '3600000'}).start()
+    return Server(ours, {'snapCount': '1500', 'tickTime': '500', 'znode.container.checkIntervalMs': '3600000',
+                         'autopurge.snapRetainCount': 3}).start()
 
 
 def write(writers, seconds):

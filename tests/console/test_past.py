@@ -187,7 +187,7 @@ def test_a_subtree_above_the_limit_is_refused_and_its_parts_are_not(ours):
 
 @pytest.mark.long
 def test_a_subtree_comes_back_from_the_archive_in_several_transactions(ours, folder):
-    server = alone(ours, {'archive.dir': folder, 'snapCount': '1000'})
+    server = alone(ours, {'archive.dir': folder, 'snapCount': '1000', 'autopurge.snapRetainCount': 3})
     client = Client(server)
     nodes = [('/app', b'')] + [('/app/n%04d' % number, os.urandom(300)) for number in range(5000)]
     content.create_all(client, nodes)

@@ -16,7 +16,7 @@ from harness.waiting import wait_for, wait_for_value
 def test_writes_during_a_snapshot_come_from_the_log_of_the_leader(ours):
     """They are several times what the leader may keep in memory for one learner, and several purges run meanwhile."""
     cfg = {'memoryLimitInMb': '128', 'initLimit': '600', 'syncLimit': '600', 'commitLogCount': '50', 'snapshotSizeFactor': '-1',
-           'snapCount': '20'}
+           'snapCount': '20', 'autopurge.snapRetainCount': 3}
     ensemble = steps.patient([ours] * 3, cfg=cfg).start(leader=3)
     new, leader = ensemble[1], ensemble[3]
     new.kill()

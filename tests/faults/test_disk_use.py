@@ -17,7 +17,7 @@ ADVICE = 'zktool check --for java'
 
 
 def test_many_small_writes_into_50_mb_leave_few_snapshots(ours):
-    server = Server(ours, {'extendedTypesEnabled': None, 'preAllocSize': '1024'}).start()
+    server = Server(ours, {'extendedTypesEnabled': None, 'preAllocSize': '1024', 'autopurge.snapRetainCount': 3}).start()
     client = Client(server)
     client.do_all(w.CREATE, (w.create('/n%05d' % i, b'd' * 1000) for i in range(50000)), window=1000)
     write_many(client, 400000, '/n00001')
@@ -29,7 +29,7 @@ def test_the_first_start_on_files_of_another_server_removes_none(ours):
     write_until(Client(server), lambda: len(snapshots(server)) > 5, 'six snapshots')
     server.stop()
     before = snapshots(server) + logs(server)
-    server.cfg['autopurge.purgeInterval'] = None
+    server.cfg.update({'autopurge.purgeInterval': None, 'autopurge.snapRetainCount': 3})
     server.start().wait_for_log('Purge task completed')
     assert [file for file in before if not file.exists()] == []
     assert 'they are not purged before' in server.log()

@@ -17,7 +17,7 @@ from machine.guest import SECONDS
 pytestmark = [pytest.mark.machine, pytest.mark.long, pytest.mark.root,
               pytest.mark.parametrize('file_system', ['ext4', 'xfs'])]
 STANDALONE, MEMBERS = 2181, (2191, 2192, 2193)
-SETTINGS = 'snapCount=200\npreAllocSize=1024\nadmin.enableServer=false\nskipACL=yes\n'
+SETTINGS = 'snapCount=200\nautopurge.snapRetainCount=3\npreAllocSize=1024\nadmin.enableServer=false\nskipACL=yes\n'
 LINE = 'server.{0}=127.0.0.1:289{0}:389{0}:{1};219{0}'
 ENSEMBLE = SETTINGS + 'initLimit=30\nsyncLimit=15\nreconfigEnabled=true\nstandaloneEnabled=false\n' + ''.join(
     LINE.format(sid, 'participant') + '\n' for sid in (1, 2, 3))

@@ -37,7 +37,7 @@ class Trial:
 
     def __init__(self, kind, folder):
         self.folder = folder
-        self.ensemble = Reconfigurable([kind] * 3, cfg={'snapCount': 100, 'audit.enable': 'true'})
+        self.ensemble = Reconfigurable([kind] * 3, cfg={'snapCount': 100, 'audit.enable': 'true', 'autopurge.snapRetainCount': 3})
         for member in self.ensemble:
             Path(member.home, 'archive').mkdir()
             member.cfg.update({'archive.dir': member.home + '/archive', 'audit.file': member.home + '/audit.log',

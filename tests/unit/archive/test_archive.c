@@ -66,7 +66,7 @@ static void write_some(void)
 static void purge(int64_t protected_zxid, zk_purge_t kind)
 {
     zk_store_protect(fixture_store(), protected_zxid);
-    CU_ASSERT_EQUAL(zk_store_purge_own(fixture_store(), 3, kind, NULL, NULL, zk_test_pool(), NULL),
+    CU_ASSERT_EQUAL(zk_store_purge_own(fixture_store(), 3, kind, NULL, NULL, NULL, zk_test_pool(), NULL),
                     APR_SUCCESS);
 }
 

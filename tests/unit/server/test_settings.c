@@ -196,6 +196,9 @@ static void disk_use_is_limited_by_default(void)
     zk_settings_replica(&replica, load(plain));
     CU_ASSERT_TRUE(replica.snap_follows_size);
     CU_ASSERT_TRUE(zk_settings_purges_often(load(plain)));
+    CU_ASSERT_TRUE(zk_settings_spares_history(load("dataDir=/d\nclientPort=1\n")));
+    CU_ASSERT_FALSE(zk_settings_spares_history(load(plain)));
+    CU_ASSERT_FALSE(zk_settings_spares_history(load("dataDir=/d\nclientPort=1\nautopurge.purgeInterval=1\n")));
     for (i = 0; i < 2; i++) {
         zk_settings_replica(&replica, load(apr_pstrcat(zk_test_pool(), plain, keys[i], NULL)));
         CU_ASSERT_FALSE(replica.snap_follows_size);

@@ -43,7 +43,7 @@ static zk_snapshot_thread_t *start(const char *dir)
 
     CU_ASSERT_EQUAL_FATAL(zk_store_open(&store, &options, zk_test_pool(), &note), APR_SUCCESS);
     CU_ASSERT_EQUAL_FATAL(
-        zk_snapshot_thread_start(&thread, store, 3, &workers, zk_test_pool(), &note),
+        zk_snapshot_thread_start(&thread, store, 3, false, &workers, zk_test_pool(), &note),
         APR_SUCCESS);
     return thread;
 }

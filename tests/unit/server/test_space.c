@@ -25,7 +25,7 @@ static int look(int64_t from_s, int64_t to_s, int64_t free_bytes, int64_t lost, 
     int warnings = 0;
 
     for (; from_s < to_s; from_s++, free_bytes -= lost) {
-        zk_space_look(&space, from_s * 1000, free_bytes, 100 * GB);
+        zk_space_look(&space, from_s * 1000, free_bytes, 0, 100 * GB);
         warnings += zk_space_is_news(&space, from_s * 1000, need);
     }
     return warnings;
@@ -69,7 +69,7 @@ static void a_short_burst_of_writes_causes_no_warning(void)
 
 static zk_space_level_t level_at(int64_t second, int64_t free_bytes)
 {
-    zk_space_look(&space, second * 1000, free_bytes, 1000 * GB);
+    zk_space_look(&space, second * 1000, free_bytes, 0, 1000 * GB);
     return zk_space_level(&space, 0);
 }
 
@@ -89,6 +89,36 @@ static void the_growth_between_purges_causes_no_warning(void)
             alarms += level_at(s, 10 * GB - 2 * GB * (s % purge_s) / purge_s) != ZK_SPACE_OK;
         CU_ASSERT_EQUAL(alarms, 0);
     }
+}
+
+/* The first second at which a disk with 50 GB has a problem; -1: never.  SERVERS on it log 10 MB a second each, and
+ * spare as much as they may.  Other files grow by LOST_BYTES a second. */
+static int64_t first_alarm_s(int servers, int64_t lost_bytes)
+{
+    setup();
+    for (int64_t s = 0; s < 4 * HOUR_S; s += 5) {
+        int64_t room = 50 * GB - lost_bytes * s, limit = room / (ZK_SPARED_ROOM_MULTIPLE + servers);
+        int64_t spared = 10 * MB * s < limit ? 10 * MB * s : limit;
+
+        zk_space_look(&space, s * 1000, room - servers * spared, spared, 100 * GB);
+        if (zk_space_level(&space, 0) != ZK_SPACE_OK)
+            return s;
+    }
+    return -1;
+}
+
+static void spared_files_cause_no_forecast_also_those_of_other_members(void)
+{
+    for (int servers = 1; servers <= 5; servers++)
+        CU_ASSERT_EQUAL(first_alarm_s(servers, 0), -1);
+}
+
+static void spared_files_neither_hide_nor_change_a_true_forecast(void)
+{
+    int64_t alarm_s = first_alarm_s(1, 5 * MB);
+
+    CU_ASSERT(alarm_s > 0 && alarm_s < 6000);
+    CU_ASSERT_EQUAL(space.full_in_ms / 1000, 10000 - alarm_s);
 }
 
 /* Other programs write up to 100 MB a second, and delete their files at random times. */
@@ -169,6 +199,9 @@ static const zk_test_t tests[] = {
      warnings_come_before_the_disk_is_full_and_each_time_the_free_space_halves},
     {"a short burst of writes causes no warning", a_short_burst_of_writes_causes_no_warning},
     {"one large file causes no forecast", one_large_file_causes_no_forecast},
+    {"spared files cause no forecast, also those of other members",
+     spared_files_cause_no_forecast_also_those_of_other_members},
+    {"spared files neither hide nor change a true forecast", spared_files_neither_hide_nor_change_a_true_forecast},
     {"the growth between purges causes no warning", the_growth_between_purges_causes_no_warning},
     {"a busy shared disk causes no warning", a_busy_shared_disk_causes_no_warning},
     {"a disk that fills steadily is reported in time", a_disk_that_fills_steadily_is_reported_in_time},

@@ -195,7 +195,8 @@ static void a_purge_removes_superseded_files_but_no_damaged_ones(void)
     fixture_write_snapshot(fixture_store(), 8, 1, 8);
     fixture_write_snapshot(fixture_store(), 9, 1, 9);
     removed_count = 0;
-    CU_ASSERT_EQUAL(zk_store_purge_own(fixture_store(), 3, ZK_PURGE_LIGHT, removed, NULL, zk_test_pool(), &result.note),
+    CU_ASSERT_EQUAL(zk_store_purge_own(fixture_store(), 3, ZK_PURGE_LIGHT, NULL, removed, NULL, zk_test_pool(),
+                                       &result.note),
                     APR_SUCCESS);
     CU_ASSERT_EQUAL(removed_count, 0); /* the snapshot that replaced them is still retained */
     CU_ASSERT_EQUAL(

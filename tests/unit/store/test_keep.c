@@ -30,7 +30,7 @@ static void write_snapshots(int64_t from, int64_t to)
 
 static void purge(void)
 {
-    CU_ASSERT_EQUAL(zk_store_purge_own(fixture_store(), 3, true, NULL, NULL, zk_test_pool(), NULL),
+    CU_ASSERT_EQUAL(zk_store_purge_own(fixture_store(), 3, true, NULL, NULL, NULL, zk_test_pool(), NULL),
                     APR_SUCCESS);
 }
 

@@ -55,7 +55,7 @@ static void removed_records_are_purged_with_the_snapshot_before_them(void)
     CU_ASSERT_EQUAL(cut(3), APR_SUCCESS);
     for (int64_t count = 1; count <= 3; count++) {
         fixture_write_snapshot(fixture_store(), count << 32, 1, count << 32);
-        CU_ASSERT_EQUAL(zk_store_purge_own(fixture_store(), 3, ZK_PURGE_LIGHT, NULL, NULL, zk_test_pool(), NULL),
+        CU_ASSERT_EQUAL(zk_store_purge_own(fixture_store(), 3, ZK_PURGE_LIGHT, NULL, NULL, NULL, zk_test_pool(), NULL),
                         APR_SUCCESS);
         CU_ASSERT_EQUAL(zk_test_exists(fixture_path("snapshot.3")), count < 3);
         CU_ASSERT_STRING_EQUAL(fixture_log_names("log-"), count < 3 ? "log-4.superseded" : "");

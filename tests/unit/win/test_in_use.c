@@ -190,7 +190,7 @@ static void a_load_waits_for_the_newest_snapshot_and_to_write_the_last_log_again
 
 static apr_status_t purge(void)
 {
-    return zk_store_purge_own(fixture_store(), 3, ZK_PURGE_THOROUGH, NULL, NULL, zk_test_pool(), NULL);
+    return zk_store_purge_own(fixture_store(), 3, ZK_PURGE_THOROUGH, NULL, NULL, NULL, zk_test_pool(), NULL);
 }
 
 static void a_purge_leaves_no_gap_after_a_file_in_use(void)
