@@ -9,6 +9,7 @@
 
 #include "base/buffer.h"
 #include "base/bytes.h"
+#include "base/random.h"
 #include "wire/opcode.h"
 #include "wire/txn.h"
 
@@ -283,6 +284,17 @@ apr_status_t fixture_load(zk_store_t *store, fixture_result_t *result)
 }
 
 /* ---- files ---- */
+
+void fixture_write_noise(const char *name, size_t bytes)
+{
+    uint8_t *noise = apr_palloc(zk_test_pool(), bytes);
+    zk_random_t random;
+
+    zk_random_seed(&random, 1);
+    for (size_t i = 0; i < bytes; i++)
+        noise[i] = (uint8_t)zk_random_below(&random, 256);
+    zk_test_write(fixture_path(name), noise, bytes);
+}
 
 const char *fixture_path(const char *name)
 {

@@ -62,6 +62,9 @@ zk_store_sink_t fixture_sink(fixture_result_t *result);
 /* Load STORE and fill RESULT. */
 apr_status_t fixture_load(zk_store_t *store, fixture_result_t *result);
 
+/* Write the file NAME in version-2 of fixture_store() so that it occupies BYTES, even if the file system compresses. */
+void fixture_write_noise(const char *name, size_t bytes);
+
 /* Path of NAME in version-2 of fixture_store(). */
 const char *fixture_path(const char *name);
 

@@ -187,11 +187,15 @@ static void removed(void *baton, const char *path, apr_time_t mtime)
 static void a_purge_removes_superseded_files_but_no_damaged_ones(void)
 {
     const char *dir = zk_store_log_dir(fixture_store());
+    char **names;
 
     history_and_snapshot();
     CU_ASSERT_EQUAL(install(7), APR_SUCCESS);
-    zk_test_write(fixture_path("log-1.damaged"), "x", 1);
-    zk_test_write(fixture_path("notes.superseded"), "x", 1);
+    CU_ASSERT_EQUAL(apr_tokenize_to_argv(apr_pstrcat(zk_test_pool(), fixture_log_names("log-"), " ",
+                                                     fixture_log_names("snapshot-"), " log-1.damaged notes.superseded",
+                                                     NULL), &names, zk_test_pool()), APR_SUCCESS);
+    for (; *names != NULL; names++)
+        fixture_write_noise(*names, 1 << 20); /* small ones would stay */
     fixture_write_snapshot(fixture_store(), 8, 1, 8);
     fixture_write_snapshot(fixture_store(), 9, 1, 9);
     removed_count = 0;

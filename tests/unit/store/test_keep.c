@@ -38,13 +38,13 @@ static void files_of_another_server_are_kept_and_paddocks_own_are_purged(void)
 {
     write_snapshots(1, 5);
     fixture_write_log(fixture_store(), 1, 5);
-    zk_test_write(fixture_path("log-3.superseded"), "x", 1);
+    fixture_write_noise("log-3.superseded", 1 << 20);
     CU_ASSERT_EQUAL(start(true, now_ms()) / HOUR_MS, now_ms() / HOUR_MS + 24);
     purge();
     CU_ASSERT_STRING_EQUAL(fixture_log_names("snapshot"),
                            "snapshot.1 snapshot.2 snapshot.3 snapshot.4 snapshot.5");
     write_snapshots(6, 10);
-    zk_test_write(fixture_path("log-7.superseded"), "x", 1);
+    fixture_write_noise("log-7.superseded", 1 << 20);
     purge();
     CU_ASSERT_STRING_EQUAL(
         fixture_log_names("snapshot"),
@@ -82,6 +82,7 @@ static void a_log_is_not_read_across_a_purged_part(void)
     CU_ASSERT_STRING_EQUAL(
         fixture_log_names("snapshot"),
         "snapshot-100000001.superseded snapshot.200000002 snapshot.200000003 snapshot.200000004");
+    fixture_write_noise("log-100000001.superseded", 1 << 20);
     purge();
     CU_ASSERT_TRUE(zk_test_exists(fixture_path("log-100000001.superseded")));
 }

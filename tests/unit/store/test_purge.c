@@ -191,7 +191,31 @@ static void extra_snapshots_count_when_the_disk_gets_full(void)
     CU_ASSERT_STRING_EQUAL(fixture_log_names("log"), "log.15 log.1f log.29");
 }
 
+static void the_newest_small_superseded_files_survive_every_purge(void)
+{
+    int removed;
+
+    example();
+    fixture_write_noise("log-40.superseded", 1 << 20);
+    fixture_write_noise("snapshot-1.superseded", 900 << 10);
+    for (unsigned zxid = 1; zxid <= 32; zxid++) {
+        const char *path = fixture_path(apr_psprintf(zk_test_pool(), "log-%x.superseded", zxid));
+
+        zk_test_write(path, "x", 1);
+        apr_file_mtime_set(path, apr_time_from_sec(1000000000 + 10 * zxid), zk_test_pool());
+    }
+    CU_ASSERT_EQUAL(zk_store_purge_own(fixture_store(), 3, ZK_PURGE_THOROUGH, NULL, NULL, NULL, zk_test_pool(), NULL),
+                    APR_SUCCESS);
+    CU_ASSERT_EQUAL(purge(3, &removed), APR_SUCCESS);
+    CU_ASSERT_EQUAL(removed, 0);
+    CU_ASSERT_FALSE(zk_test_exists(fixture_path("log-40.superseded")));
+    CU_ASSERT_FALSE(zk_test_exists(fixture_path("log-1.superseded")));
+    CU_ASSERT_TRUE(zk_test_exists(fixture_path("log-2.superseded")));
+    CU_ASSERT_TRUE(zk_test_exists(fixture_path("snapshot-1.superseded")));
+}
+
 static const zk_test_t tests[] = {
+    {"the newest small superseded files survive every purge", the_newest_small_superseded_files_survive_every_purge},
     {"extra snapshots do not shorten the past", extra_snapshots_do_not_shorten_the_past},
     {"extra snapshots count when the disk gets full", extra_snapshots_count_when_the_disk_gets_full},
     {"a purge keeps the newest snapshots and the logs they need",

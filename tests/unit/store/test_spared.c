@@ -4,7 +4,6 @@
 #include <apr_file_io.h>
 
 #include "base/plat.h"
-#include "base/random.h"
 #include "store/spared.h"
 
 #define PLENTY (INT64_C(1) << 40)
@@ -154,14 +153,9 @@ static void the_first_day_after_a_migration_needs_no_room(void)
 static void superseded_files_count_and_go_with_the_first_snapshot(void)
 {
     enum { BYTES = 2 << 20 };
-    uint8_t *bytes = apr_palloc(zk_test_pool(), BYTES);
-    zk_random_t random;
 
-    zk_random_seed(&random, 1); /* the file system may compress */
-    for (size_t i = 0; i < BYTES; i++)
-        bytes[i] = (uint8_t)zk_random_below(&random, 256);
     write_history();
-    zk_test_write(fixture_path("snapshot-5.superseded"), bytes, BYTES);
+    fixture_write_noise("snapshot-5.superseded", BYTES);
     purge();
     CU_ASSERT_TRUE(zk_test_exists(fixture_path("snapshot-5.superseded")));
     purge_with(ZK_PURGE_LIGHT, (zk_disk_amount_t){BYTES, PLENTY}, plenty);

@@ -53,6 +53,8 @@ static void removed_records_are_purged_with_the_snapshot_before_them(void)
         fixture_write_snapshot(fixture_store(), zxid, 1, zxid);
     fixture_write_log(fixture_store(), 1, 5);
     CU_ASSERT_EQUAL(cut(3), APR_SUCCESS);
+    CU_ASSERT_TRUE(zk_test_exists(fixture_path("log-4.superseded")));
+    fixture_write_noise("log-4.superseded", 1 << 20); /* a small one would stay */
     for (int64_t count = 1; count <= 3; count++) {
         fixture_write_snapshot(fixture_store(), count << 32, 1, count << 32);
         CU_ASSERT_EQUAL(zk_store_purge_own(fixture_store(), 3, ZK_PURGE_LIGHT, NULL, NULL, NULL, zk_test_pool(), NULL),
