@@ -142,7 +142,8 @@ const char *zk_access_subject(const zk_access_rules_t *rules, const zk_http_exch
     return rules->auth.x509_enabled && facts != NULL ? facts->subject : NULL;
 }
 
-/* Is enforced authentication content with an address, the certificate SUBJECT and a login of SCHEME? */
+/* Is enforced authentication content with an address, the certificate SUBJECT and a login of SCHEME?  The id
+ * matters only for the scheme `super`. */
 static bool is_enough(const zk_auth_config_t *config, const char *subject, const char *scheme)
 {
     zk_identities_t *identities = zk_identities_for_address(zk_str(""));
@@ -151,7 +152,7 @@ static bool is_enough(const zk_auth_config_t *config, const char *subject, const
 
     if (subject != NULL)
         (void)zk_auth_prove(config, &identities, zk_str("x509"), zk_str(subject));
-    all = scheme != NULL ? zk_identities_with(identities, zk_str(scheme), zk_str("somebody"))
+    all = scheme != NULL ? zk_identities_with(identities, zk_str(scheme), zk_str(ZK_AUTH_OWNER_ID))
                          : zk_identities_hold(identities);
     is_ok = zk_auth_enforced_ok(config, all);
     zk_identities_release(all);
@@ -229,6 +230,8 @@ int zk_access_admit(const zk_access_rules_t *rules, const zk_http_exchange_t *ex
     identities = strncmp(header, "digest ", 7) == 0 ? authenticate(&rules->auth, &claim) : NULL;
     is_proved = identities != NULL;
     zk_identities_release(identities);
+    if (is_proved && zk_auth_is_owner_credential(&rules->auth, zk_str(header + 7)))
+        return zk_access_check(rules, exchange, "super", error);
     return zk_access_check(rules, exchange, is_proved ? "digest" : NULL, error);
 }
 
@@ -265,10 +268,10 @@ int zk_access_refuse(zk_replica_t *replica, const zk_access_claim_t *claim, cons
     return is_allowed ? 0 : 403;
 }
 
-bool zk_access_may_reconfigure(const zk_replica_t *replica, const zk_access_claim_t *claim)
+bool zk_access_is_super(const zk_replica_t *replica, const zk_access_claim_t *claim)
 {
     zk_identities_t *identities = authenticate(zk_replica_auth(replica), claim);
-    bool is_allowed = identities != NULL && zk_replica_may_reconfigure(replica, identities);
+    bool is_allowed = identities != NULL && zk_identities_is_super(identities);
 
     zk_identities_release(identities);
     return is_allowed;

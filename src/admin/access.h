@@ -74,8 +74,8 @@ typedef struct zk_access_claim {
  * passed zk_access_admit. */
 int zk_access_refuse(zk_replica_t *replica, const zk_access_claim_t *claim, const char **error);
 
-/* Has CLAIM, which was granted, the rights of `reconfig`? */
-bool zk_access_may_reconfigure(const zk_replica_t *replica, const zk_access_claim_t *claim);
+/* Is CLAIM, which was granted, the superuser's? */
+bool zk_access_is_super(const zk_replica_t *replica, const zk_access_claim_t *claim);
 
 /* The name of the identity that CLAIM, which was granted, has proved; never the password. */
 zk_str_t zk_access_user(const zk_access_claim_t *claim);

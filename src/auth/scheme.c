@@ -1,7 +1,7 @@
 /* scheme.c -- the table of schemes: authenticates, matches identities and fixes ACLs.
  *
- * `world`, `auth` and `super` are used in ACLs and identities; a client cannot name them in an auth
- * packet, so they are not in the table.
+ * `world`, `auth` and `super` are used in ACLs and identities, so they are not in the table.  In an auth
+ * packet, `super` takes the owner's credential, or an empty one to give that identity up.
  *
  * Facts: upstream server/auth, AuthenticationHelper.java, PrepRequestProcessor.java (fixupACL),
  * ProviderRegistry.java at 3.9.5. */
@@ -53,6 +53,46 @@ static bool add_identity(zk_identities_t **identities, zk_str_t scheme, zk_str_t
     return zk_identities_count_with_aliases(larger) <= ZK_AUTH_IDENTITIES_MAX;
 }
 
+static bool is_owner(zk_id_t id)
+{
+    return zk_str_equal_c(id.scheme, "super") && zk_str_equal_c(id.id, ZK_AUTH_OWNER_ID);
+}
+
+static bool has_owner(const zk_identities_t *identities)
+{
+    for (int32_t i = 1; zk_identities_is_super(identities) && i < zk_identities_count(identities); i++)
+        if (is_owner(zk_identities_at(identities, i)))
+            return true;
+    return false;
+}
+
+bool zk_auth_is_owner_credential(const zk_auth_config_t *config, zk_str_t credential)
+{
+    static const char user[] = "super:";
+    const char *password = zk_secret_reveal(config->owner_password);
+
+    return password != NULL && zk_str_starts_with(credential, user) &&
+           zk_secret_equal(zk_str_n(credential.data + strlen(user), zk_str_size(credential) - strlen(user)),
+                           zk_str(password));
+}
+
+bool zk_auth_set_owner(zk_identities_t **identities, bool wants_owner)
+{
+    zk_identities_t *before = *identities;
+    bool fits = true;
+
+    if (wants_owner)
+        return add_identity(identities, zk_str("super"), zk_str(ZK_AUTH_OWNER_ID));
+    *identities = zk_identities_for_address(zk_identities_at(before, 0).id);
+    for (int32_t i = 1; i < zk_identities_count_with_aliases(before) && fits; i++) {
+        zk_id_t id = zk_identities_at(before, i);
+
+        fits = is_owner(id) || add_identity(identities, id.scheme, id.id);
+    }
+    zk_identities_release(before);
+    return fits;
+}
+
 static zk_auth_outcome_t authenticate_digest(const zk_auth_config_t *config,
                                              zk_identities_t **identities, zk_str_t auth)
 {
@@ -88,7 +128,7 @@ bool zk_auth_is_wrong_password(const zk_auth_config_t *config, zk_str_t credenti
     zk_arena_t *arena;
     bool is_wrong;
 
-    if (!config->digest_enabled || zk_str_size(credential) == 0 ||
+    if (!config->digest_enabled || zk_str_size(credential) == 0 || zk_auth_is_owner_credential(config, credential) ||
         (config->digest_users == NULL &&
          (zk_str_size(super.id) == 0 || !zk_str_equal(zk_auth_user_name(&claimed), zk_auth_user_name(&super)))))
         return false;
@@ -279,7 +319,12 @@ zk_auth_outcome_t zk_auth_authenticate(const zk_auth_config_t *config, zk_identi
                                        zk_str_t scheme, zk_str_t auth)
 {
     const scheme_t *found = find_scheme(config, scheme);
+    bool is_super = zk_str_equal_c(scheme, "super");
 
+    if ((is_super || zk_str_equal_c(scheme, "digest")) && zk_auth_is_owner_credential(config, auth))
+        return zk_auth_set_owner(identities, true) ? ZK_AUTH_OK : ZK_AUTH_FAILED;
+    if (is_super && zk_str_size(auth) == 0 && has_owner(*identities))
+        return zk_auth_set_owner(identities, false) ? ZK_AUTH_OK : ZK_AUTH_FAILED;
     return found == NULL ? ZK_AUTH_FAILED : found->authenticate(config, identities, auth);
 }
 
@@ -450,7 +495,7 @@ zk_str_t zk_auth_user_name(const zk_id_t *id)
     const char *colon;
 
     if (zk_str_equal_c(id->scheme, "super"))
-        return zk_str("");
+        return is_owner(*id) ? name : zk_str("");
     if (zk_str_equal_c(id->scheme, "digest") && name.length > 0) {
         colon = memchr(name.data, ':', (size_t)name.length);
         if (colon != NULL)
@@ -469,7 +514,7 @@ bool zk_auth_enforced_ok(const zk_auth_config_t *config, const zk_identities_t *
 {
     int32_t i;
 
-    if (!config->enforce_enabled)
+    if (!config->enforce_enabled || has_owner(identities))
         return true;
     if (config->enforce_schemes == NULL)
         return false;

@@ -15,6 +15,7 @@
 #include "base/arena.h"
 #include "base/buffer.h"
 #include "base/bytes.h"
+#include "base/secret.h"
 #include "wire/code.h"
 #include "wire/records.h"
 
@@ -23,6 +24,7 @@ typedef struct zk_auth_config {
     bool digest_enabled;          /* DigestAuthenticationProvider.enabled */
     const char *digest_algorithm; /* DigestAuthenticationProvider.digestAlg, "SHA1" */
     const char *super_digest;     /* DigestAuthenticationProvider.superDigest */
+    zk_secret_t owner_password;   /* of the user `super` in this run, for the owners of the data; may be unset */
     struct zk_digest_users *digest_users; /* enforce.auth.digestUsers; NULL: any user is accepted */
     bool skip_acl;                /* zookeeper.skipACL is exactly "yes" */
     const char *ensemble_names;   /* zookeeper.ensembleAuthName, comma list; without it any name
@@ -108,5 +110,17 @@ bool zk_auth_enforced_ok(const zk_auth_config_t *config, const zk_identities_t *
 
 /* Is SCHEME among those of which enforced authentication wants one? */
 bool zk_auth_enforces(const zk_auth_config_t *config, const char *scheme);
+
+/* ---- the owner of the data ---- */
+
+/* The id, in the scheme `super`, of whoever has proved that it owns the server's data.  It satisfies enforced
+ * authentication, whatever the schemes.  No ACL can name it, because the password does not outlive the process. */
+#define ZK_AUTH_OWNER_ID "(owner)"
+
+/* True if CREDENTIAL is `super:` and the owner's password. */
+bool zk_auth_is_owner_credential(const zk_auth_config_t *config, zk_str_t credential);
+
+/* Replace *IDENTITIES by a set with or without the owner's identity.  False if the set would exceed its limits. */
+bool zk_auth_set_owner(zk_identities_t **identities, bool wants_owner);
 
 #endif

@@ -8,6 +8,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "base/bytes.h"
+
 typedef struct zk_secret {
     const char *text_of_secret;
 } zk_secret_t;
@@ -27,6 +29,18 @@ static inline const char *zk_secret_reveal(zk_secret_t secret)
 static inline bool zk_secret_is_set(zk_secret_t secret)
 {
     return secret.text_of_secret != NULL;
+}
+
+/* Compare in a time that does not depend on where A and B differ. */
+static inline bool zk_secret_equal(zk_str_t a, zk_str_t b)
+{
+    unsigned difference = 0;
+
+    if (a.length != b.length)
+        return false;
+    for (int32_t i = 0; i < a.length; i++)
+        difference |= (unsigned char)(a.data[i] ^ b.data[i]);
+    return difference == 0;
 }
 
 #endif

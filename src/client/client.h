@@ -182,6 +182,19 @@ void zk_client_add_auth(zk_client_t *client, const char *scheme, zk_str_t auth);
 void zk_client_submit_auth(zk_client_t *client, const char *scheme, zk_str_t auth,
                            zk_client_done_fn_t *done, void *baton);
 
+/* Returns the superuser's password that SERVER gives to the owner of its data, in POOL; NULL if there is none. */
+typedef const char *zk_client_password_fn_t(apr_sockaddr_t *server, apr_pool_t *pool);
+
+/* Call FETCH for this connection and each later one, and send its password on that connection only.  Returns false, and
+ * does nothing, if the client has credentials or a SASL login. */
+bool zk_client_begin_owner(zk_client_t *client, zk_client_password_fn_t *fetch);
+
+/* Stop that, and give up the identity before the next request. */
+void zk_client_end_owner(zk_client_t *client);
+
+/* True if such a password was sent on the present connection. */
+bool zk_client_is_owner(const zk_client_t *client);
+
 /* Number of credentials sent and not yet answered. */
 int zk_client_auth_waiting(const zk_client_t *client);
 

@@ -31,10 +31,54 @@ static void send_credential(zk_client_t *client, const credential_t *credential)
     client->auth_waiting++;
 }
 
+static void send_owner(zk_client_t *client, const char *credential)
+{
+    zk_auth_packet_t packet = {0, zk_str("super"), zk_str(credential)};
+
+    zk_frame_append_request(&client->out, ZK_XID_OWNER, ZK_OP_AUTH, &zk_record_auth_packet, &packet);
+    client->is_owner = *credential != '\0';
+}
+
+static void fetch_and_send_password(zk_client_t *client)
+{
+    const char *password;
+    apr_pool_t *scratch;
+
+    if (client->fetch_password == NULL || client->phase != LINK_UP)
+        return;
+    apr_pool_create(&scratch, client->pool);
+    password = client->fetch_password(client->address, scratch);
+    if (password != NULL)
+        send_owner(client, apr_pstrcat(scratch, "super:", password, NULL));
+    apr_pool_destroy(scratch);
+}
+
+bool zk_client_begin_owner(zk_client_t *client, zk_client_password_fn_t *fetch)
+{
+    if (client->credentials != NULL || client->options.initiator != NULL)
+        return false;
+    client->fetch_password = fetch;
+    fetch_and_send_password(client);
+    return true;
+}
+
+void zk_client_end_owner(zk_client_t *client)
+{
+    client->fetch_password = NULL;
+    if (client->is_owner)
+        send_owner(client, "");
+}
+
+bool zk_client_is_owner(const zk_client_t *client)
+{
+    return client->is_owner;
+}
+
 void zk_credentials_send(zk_client_t *client)
 {
     const credential_t *credential;
 
+    fetch_and_send_password(client);
     client->judged_next = client->credentials;
     for (credential = client->credentials; credential != NULL; credential = credential->next)
         send_credential(client, credential);

@@ -101,6 +101,8 @@ struct zk_client {
     int32_t next_xid;
     credential_t *credentials;
     credential_t *judged_next; /* the credential whose answer comes next on this link */
+    zk_client_password_fn_t *fetch_password; /* NULL: the client does not act as an owner */
+    bool is_owner;             /* on this link */
     zk_watches_t watches;
     call_list_t waiting;
     call_list_t pending;

@@ -61,6 +61,10 @@ static void on_frame(zk_client_t *client, zk_reader_t *reader)
     case ZK_XID_AUTH:
         on_auth(client, header.err);
         break;
+    case ZK_XID_OWNER:
+        if (header.err != ZK_CODE_OK) /* the server closes the connection; the next one is an ordinary client's */
+            client->fetch_password = NULL;
+        break;
     case ZK_XID_PING:
     case ZK_XID_SET_WATCHES:
         break;

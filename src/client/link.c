@@ -134,6 +134,7 @@ void zk_link_close(zk_client_t *client)
     zk_addresses_end(client);
     client->judged_next = NULL;
     client->auth_waiting = 0;
+    client->is_owner = false;
     zk_sasl_login_end(client->login);
     client->login = NULL;
     zk_buffer_clear(&client->in);

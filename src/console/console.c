@@ -5,6 +5,8 @@
 #include <string.h>
 #include <apr_strings.h>
 
+#include "base/host.h"
+
 #define API "/api/v1/"
 
 enum { CREDENTIAL_BYTES_MAX = 4096, PATH_BYTES_MAX = 8192 };
@@ -173,6 +175,21 @@ static apr_status_t stop(void *baton)
     return APR_SUCCESS;
 }
 
+/* The command names the client port, because each server of a pseudo-cluster has its own password. */
+static const char *describe_superuser(const zk_config_t *config, apr_pool_t *pool)
+{
+    bool is_plain = config->client_port > 0;
+    int32_t port = is_plain ? config->client_port : config->secure_client_port;
+    const char *host = is_plain ? config->client_address : config->secure_client_address;
+
+    if (host == NULL || zk_host_is_wildcard(host))
+        host = "localhost";
+    return apr_psprintf(pool, "log in as super, with the password that `zkserver password %s` prints on this server's "
+                              "machine",
+                        port > 0 ? apr_psprintf(pool, strchr(host, ':') != NULL ? "[%s]:%d" : "%s:%d", host, (int)port)
+                                 : "CONFIG");
+}
+
 apr_status_t zk_console_create(zk_console_t **made, const zk_config_t *config,
                                const zk_access_rules_t *rules, zk_net_t *net,
                                zk_inquiries_t *inquiries, apr_pool_t *pool, zk_note_t *note)
@@ -181,6 +198,7 @@ apr_status_t zk_console_create(zk_console_t **made, const zk_config_t *config,
     apr_status_t rv;
 
     console->config = config;
+    console->superuser_help = describe_superuser(config, pool);
     console->rules = rules;
     console->net = net;
     console->inquiries = inquiries;

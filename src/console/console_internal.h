@@ -76,6 +76,7 @@ struct zk_console {
     zk_net_t *net;
     zk_inquiries_t *inquiries;
     apr_pool_t *pool;
+    const char *superuser_help; /* how to get the password of this very server */
     char cookie[32]; /* its name, which has the port: browsers do not keep ports apart */
     zk_console_reading_t before; /* of the main thread */
     atomic_bool is_stopping;
@@ -215,8 +216,9 @@ zk_console_answer_fn_t zk_console_answer_settings;
 void zk_console_write_acl(zk_json_writer_t *json, const char *key, const zk_acl_vector_t *acl, bool hides_hashes);
 /* Read TEXT, with a line SCHEME:ID:PERMISSIONS for each entry; false: it has another form, and EXCHANGE is answered. */
 bool zk_console_read_acl(zk_http_exchange_t *exchange, zk_str_t text, zk_acl_vector_t *acl, zk_arena_t *arena);
-/* Does this server tell of the past?  If not, EXCHANGE is answered. */
-bool zk_console_has_past(const zk_console_t *console, zk_http_exchange_t *exchange);
+/* Formats of denials, whose argument is `superuser_help`. */
+#define ZK_CONSOLE_DENIED "only the superuser may do this; %s"
+#define ZK_CONSOLE_PAST_DENIED "only the superuser may see the past, unless the server has feed.enabled=true; %s"
 /* Read "0x..." at the beginning of TEXT; returns what follows, NULL: there is no such number. */
 const char *zk_console_read_hex(const char *text, int64_t *value);
 /* Read "SESSION@ZXID,..." into CHANGES; returns their number, or 0 if TEXT is invalid or has more than CAPACITY. */

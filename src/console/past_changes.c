@@ -11,13 +11,6 @@
 
 enum { SKIPS_MAX = 3 }; /* logs may be purged between two requests */
 
-bool zk_console_has_past(const zk_console_t *console, zk_http_exchange_t *exchange)
-{
-    if (!console->config->feed_enabled)
-        zk_http_refuse(exchange, 403, "this server does not tell past changes: it has feed.enabled=false");
-    return console->config->feed_enabled;
-}
-
 const char *zk_console_read_hex(const char *text, int64_t *value)
 {
     uint64_t number = 0;
@@ -95,7 +88,7 @@ void zk_console_answer_history(zk_console_t *console, zk_http_exchange_t *exchan
     zk_code_t code;
 
     (void)body;
-    if (path == NULL || !read_after(exchange, &request.after_zxid) || !zk_console_has_past(console, exchange) ||
+    if (path == NULL || !read_after(exchange, &request.after_zxid) ||
         (visitor = zk_console_enter(console, exchange)) == NULL)
         return;
     request.path = zk_str(path);
@@ -107,7 +100,9 @@ void zk_console_answer_history(zk_console_t *console, zk_http_exchange_t *exchan
             break;
         request.after_zxid = skipped_zxid = response.oldest_zxid;
     }
-    if (code != ZK_CODE_OK)
+    if (code == ZK_CODE_NO_AUTH)
+        zk_http_refuse(exchange, 403, ZK_CONSOLE_PAST_DENIED, console->superuser_help);
+    else if (code != ZK_CODE_OK)
         zk_console_refuse_code(exchange, code, path);
     else if (response.zxid < 0)
         zk_http_refuse(exchange, 410, "the log of this server does not lead on from zxid 0x%" PRIx64

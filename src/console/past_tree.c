@@ -290,10 +290,14 @@ int zk_console_list_past(zk_console_t *console, zk_console_session_t *session, c
     zk_deletion_t deletion;
     int status = 503;
 
-    if (catch_up(&reading))
-        status = read_moment(&reading, at, &moment);
-    else
+    if (!catch_up(&reading)) {
         (void)zk_note(note, APR_SUCCESS, "this server takes no writes now, or its disk lags; use another console");
+    } else if (!console->config->feed_enabled && !zk_identities_is_super(reading.identities)) {
+        (void)zk_note(note, APR_SUCCESS, ZK_CONSOLE_PAST_DENIED, console->superuser_help);
+        status = 403;
+    } else {
+        status = read_moment(&reading, at, &moment);
+    }
     if (status == 0)
         status = build(&reading, &moment);
     if (status == 0 && !sees_all(&reading))

@@ -232,8 +232,7 @@ void zk_console_answer_restore(zk_console_t *console, zk_http_exchange_t *exchan
     zk_console_visitor_t *visitor;
 
     (void)body;
-    if (!zk_console_has_past(console, exchange) ||
-        (visitor = zk_console_enter_to_write(console, exchange, &restoring.path)) == NULL)
+    if ((visitor = zk_console_enter_to_write(console, exchange, &restoring.path)) == NULL)
         return;
     restoring.session = zk_console_session_like(console, visitor);
     zk_console_leave(console, visitor);

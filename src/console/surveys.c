@@ -1,7 +1,7 @@
 /* surveys.c -- asks all members for the page: top, sizes, locks, sessions, who has written; and ends sessions.
  *
- * The questions go through the client session of the browser, so the members check its rights and hide what it may not
- * list.  Asking, merging and the JSON are those of zkcli (module survey). */
+ * The questions go through the client session of the browser, so the members check its permissions.
+ * Asking, merging and the JSON are those of zkcli (module survey). */
 #include "console/console_internal.h"
 
 #include <string.h>
@@ -32,13 +32,10 @@ static int32_t call(void *session, int32_t opcode, const zk_record_desc_t *desc,
     return zk_console_session_call(session, opcode, desc, record, reply_desc, reply, arena);
 }
 
-static void refuse(const asking_t *asking, int32_t code)
+static void refuse(const zk_console_t *console, const asking_t *asking, int32_t code)
 {
     if (code == ZK_CODE_NO_AUTH)
-        zk_http_refuse(asking->exchange, 403,
-                       "on a closed server this needs an administrator%s%s; log in as the superuser, or as somebody "
-                       "who may reconfigure", asking->path != NULL ? ", and it needs the right to read " : "",
-                       asking->path != NULL ? asking->path : "");
+        zk_http_refuse(asking->exchange, 403, ZK_CONSOLE_DENIED, console->superuser_help);
     else if (code == ZK_CODE_THROTTLED_OP)
         zk_http_refuse(asking->exchange, 503, "this server %s; try again in a few seconds", zk_survey_why(code));
     else if (code == ZK_SURVEY_TOO_LONG)
@@ -68,7 +65,7 @@ static void answer(zk_console_t *console, zk_console_visitor_t *visitor, zk_http
         zk_console_answer_json(exchange, &out);
     } else {
         zk_buffer_free(&out);
-        refuse(&asking, code);
+        refuse(console, &asking, code);
     }
     zk_arena_destroy(asking.asker.arena);
     zk_console_leave(console, visitor);

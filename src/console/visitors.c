@@ -48,18 +48,6 @@ static void make_key(char text[2 * KEY_BYTES + 1])
         snprintf(text + (size_t)2 * (size_t)i, 3, "%02x", bytes[i]);
 }
 
-/* Compare in a time that does not depend on where A and B differ. */
-static bool is_same_key(const char *a, const char *b)
-{
-    unsigned difference = 0;
-
-    if (strlen(a) != strlen(b))
-        return false;
-    for (size_t i = 0; a[i] != '\0'; i++)
-        difference |= (unsigned char)(a[i] ^ b[i]);
-    return difference == 0;
-}
-
 static void free_visitor(zk_console_visitor_t *visitor)
 {
     zk_console_session_destroy(visitor->session);
@@ -111,7 +99,7 @@ static zk_console_visitor_t *find(zk_console_t *console, const zk_http_exchange_
 {
     zk_console_visitor_t *visitor = console->visitors;
 
-    while (visitor != NULL && (visitor->has_left || !is_same_key(visitor->key, key) ||
+    while (visitor != NULL && (visitor->has_left || !zk_secret_equal(zk_str(visitor->key), zk_str(key)) ||
                                strcmp(visitor->address, zk_http_client(exchange)) != 0 ||
                                !is_same_text(visitor->subject, subject_of(console, exchange))))
         visitor = visitor->next;
@@ -316,7 +304,7 @@ bool zk_console_may_write(zk_console_t *console, zk_console_visitor_t *visitor,
                        "configuration lets it change znodes");
     else if (visitor->key[0] == '\0')
         zk_http_refuse(exchange, 401, "changes need a login");
-    else if (token == NULL || !is_same_key(token, visitor->token))
+    else if (token == NULL || !zk_secret_equal(zk_str(token), zk_str(visitor->token)))
         zk_http_refuse(exchange, 403,
                        "the header X-Console-Token is missing or not that of this login: another "
                        "site may have sent this request; load the page again");
@@ -487,6 +475,8 @@ void zk_console_answer_login(zk_console_t *console, zk_http_exchange_t *exchange
                        "scheme=x509");
         return;
     }
+    if (is_password && zk_auth_is_owner_credential(&console->rules->auth, body))
+        scheme = "super";
     visitor = admit(console, exchange, scheme, body);
     if (visitor == NULL)
         return;

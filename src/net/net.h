@@ -157,9 +157,13 @@ void zk_net_set_buffers_max(zk_net_t *net, size_t bytes);
  * the clocks that handlers use.  NULL: no callback. */
 void zk_net_set_woke(zk_net_t *net, void (*woke)(void *baton));
 
-/* Call VERIFY(baton of the handlers) when a local connection begins with a permit (transport/permit.h).  If it returns
- * true, a word or frames may follow.  Every other connection that begins with a permit is closed. */
-void zk_net_set_permit(zk_net_t *net, bool (*verify)(void *baton, uint64_t client, const uint8_t *token));
+/* Verifies the TOKEN of a permit (transport/permit.h) that a local CLIENT has sent on SOCKET, and may fill RESPONSE; an
+ * empty one is a denial.  If it returns true, a word or frames may follow.  Otherwise the connection is closed. */
+typedef bool zk_net_permit_fn_t(void *baton, uint64_t client, apr_socket_t *socket, const uint8_t *token,
+                                zk_buffer_t *response);
+
+/* Call VERIFY with the baton of the handlers.  Without it, every connection that begins with a permit is closed. */
+void zk_net_set_permit(zk_net_t *net, zk_net_permit_fn_t *verify);
 
 /* Call OVERSIZED(baton of the handlers) before a connection is closed for a frame of LENGTH bytes, unless that is its
  * first frame.  HEAD is a limited beginning of the frame, which may be empty, and is valid during the call. */

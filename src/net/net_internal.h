@@ -289,7 +289,7 @@ struct zk_net {
     int64_t dropped;
     void (*woke)(void *baton);
     void (*proved)(void *baton, uint64_t client, const zk_proof_facts_t *facts);
-    bool (*verify_permit)(void *baton, uint64_t client, const uint8_t *token);
+    zk_net_permit_fn_t *verify_permit;
     void (*oversized)(void *baton, uint64_t client, int32_t length, zk_str_t head);
     zk_net_handshakes_t handshakes;
     bool refuses_handshakes;

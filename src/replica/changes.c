@@ -105,6 +105,10 @@ bool zk_changes_answer(zk_replica_t *replica, zk_replica_client_t *client, zk_re
 
     if (request->awaits_files)
         return false;
+    if (replica->options.has_no_feed && !zk_identities_is_super(request->identities)) {
+        refuse(replica, client, request, ZK_CODE_NO_AUTH);
+        return true;
+    }
     if (!zk_record_decode(&zk_record_changes_request, &asked, &reader, replica->arena)) {
         refuse(replica, client, request, ZK_CODE_MARSHALLING_ERROR);
         return true;

@@ -9,7 +9,7 @@ typedef struct zk_maintenance zk_maintenance_t;
 zk_maintenance_t *zk_maintenance_create(void);
 void zk_maintenance_destroy(zk_maintenance_t *maintenance);
 
-/* The new connection HANDLE belongs to an administrator of this machine. */
+/* The new connection HANDLE belongs to an owner of the data. */
 void zk_maintenance_permit(zk_replica_t *replica, uint64_t handle);
 /* Does FRAME, the first of CLIENT, ask for an operator's connection?  Then it is answered. */
 bool zk_maintenance_connect(zk_replica_t *replica, zk_replica_client_t *client, zk_str_t frame);

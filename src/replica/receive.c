@@ -71,7 +71,7 @@ static void receive_request(zk_replica_t *replica, zk_replica_client_t *client, 
         zk_logins_receive(replica, client, xid, &reader);
         return;
     }
-    if (client->origin != ZK_ORIGIN_PERMIT && !zk_auth_enforced_ok(&replica->options.auth, client->identities)) {
+    if (!zk_auth_enforced_ok(&replica->options.auth, client->identities)) {
         if (!client->is_operator) /* a command finds out in this way whether it has to authenticate */
             zk_log_message_not_authenticated(replica, client);
         zk_reply_order_answer(replica, client, xid, type, 0,

@@ -264,22 +264,21 @@ static zk_str_t take_text(zk_buffer_t *text, zk_arena_t *arena)
     return copy;
 }
 
-static zk_health_finding_t describe_loops(zk_replica_t *replica, const zk_survey_task_t *viewer, int32_t count,
+static zk_health_finding_t describe_loops(zk_replica_t *replica, bool shows_details, int32_t count,
                                           const zk_stuck_incident_t *latest)
 {
     zk_str_t path = zk_str_n(latest->path, latest->path_bytes);
-    bool shows_all =
-        viewer != NULL && (path.length == 0 || (zk_path_is_valid(path) && zk_survey_may_list(viewer, path)));
+    bool shows_all = shows_details && (path.length == 0 || zk_path_is_valid(path));
     zk_buffer_t title = ZK_BUFFER_INIT, help = ZK_BUFFER_INIT;
 
     zk_buffer_printf(&title, "reconnect loop of %" PRId32 " client%s, last seen %" PRId64 " s ago: %s", count,
                      count == 1 ? "" : "s", (replica->mono_ms - latest->mono_ms) / 1000,
-                     viewer != NULL ? "client " : "a client");
-    if (viewer != NULL)
+                     shows_details ? "client " : "a client");
+    if (shows_details)
         describe_client(&title, &latest->client);
     describe_cause(&title, replica, latest, shows_all);
     zk_buffer_printf(&help, "%s%s See 'Client errors' in troubleshooting.md.", cure_of(latest),
-                     shows_all ? "" : " The server's log has the details.");
+                     shows_all ? "" : " " ZK_HEALTH_DETAILS_WITHHELD);
     return (zk_health_finding_t){ZK_HEALTH_WARNING, take_text(&title, replica->arena),
                                  take_text(&help, replica->arena)};
 }
@@ -351,16 +350,16 @@ int32_t zk_stuck_clients_large_lists(const zk_replica_t *replica)
     return count_lists(replica, &largest);
 }
 
-static zk_health_finding_t describe_lists(zk_replica_t *replica, const zk_survey_task_t *viewer, int32_t count,
+static zk_health_finding_t describe_lists(zk_replica_t *replica, bool shows_details, int32_t count,
                                           const large_list_t *largest)
 {
     int32_t limit = zk_stuck_clients_response_limit(replica);
-    zk_buffer_t title = ZK_BUFFER_INIT;
+    zk_buffer_t title = ZK_BUFFER_INIT, help = ZK_BUFFER_INIT;
 
     zk_buffer_printf(&title, "clients read %" PRId32 " child list%s above 75 %% of %s jute.maxbuffer (%" PRId32
                      " bytes): the largest", count, count == 1 ? "" : "s",
                      limit == ZK_FRAME_BYTES_MAX_DEFAULT ? "the default" : "the server's", limit);
-    if (viewer != NULL && zk_survey_may_list(viewer, path_of_list(largest))) {
+    if (shows_details) {
         zk_stuck_incident_t read = {.type = ZK_OP_GET_CHILDREN};
 
         set_path(&read, path_of_list(largest), false);
@@ -369,16 +368,16 @@ static zk_health_finding_t describe_lists(zk_replica_t *replica, const zk_survey
         zk_buffer_printf(&title, ",");
     }
     zk_buffer_printf(&title, " had %" PRId64 " bytes when it was last read", largest->bytes);
-    return (zk_health_finding_t){ZK_HEALTH_NOTE, take_text(&title, replica->arena),
-                                 zk_str("A client cannot read a list that exceeds its own jute.maxbuffer. Delete "
-                                        "children to end this note; `zkcli du /` shows the lists. A higher limit in "
-                                        "the clients also protects them, but the note stays, because the server "
-                                        "cannot see their limit.")};
+    zk_buffer_printf(&help, "A client cannot read a list that exceeds its own jute.maxbuffer. Delete children to end "
+                            "this note; `zkcli du /` shows the lists. A higher limit in the clients also protects "
+                            "them, but the note stays, because the server cannot see their limit.%s",
+                     shows_details ? "" : " " ZK_HEALTH_DETAILS_WITHHELD);
+    return (zk_health_finding_t){ZK_HEALTH_NOTE, take_text(&title, replica->arena), take_text(&help, replica->arena)};
 }
 
 /* ---- the health check ---- */
 
-zk_health_finding_vector_t zk_stuck_clients_findings(zk_replica_t *replica, const zk_survey_task_t *viewer)
+zk_health_finding_vector_t zk_stuck_clients_findings(zk_replica_t *replica, bool shows_details)
 {
     zk_health_finding_vector_t findings = {0,
                                            zk_arena_alloc(replica->arena, (CAUSES + 1) * sizeof(zk_health_finding_t))};
@@ -390,10 +389,10 @@ zk_health_finding_vector_t zk_stuck_clients_findings(zk_replica_t *replica, cons
         int32_t count = count_loops(replica, cause, &latest);
 
         if (latest != NULL)
-            findings.items[findings.count++] = describe_loops(replica, viewer, count, latest);
+            findings.items[findings.count++] = describe_loops(replica, shows_details, count, latest);
     }
     if (largest != NULL)
-        findings.items[findings.count++] = describe_lists(replica, viewer, lists, largest);
+        findings.items[findings.count++] = describe_lists(replica, shows_details, lists, largest);
     return findings;
 }
 

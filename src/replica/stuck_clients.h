@@ -35,8 +35,7 @@ int32_t zk_stuck_clients_count(const zk_replica_t *replica);
 /* The number of child lists that clients have read on this server, and that still exceed `large_response_bytes`. */
 int32_t zk_stuck_clients_large_lists(const zk_replica_t *replica);
 /* One warning for each cause of loops and one note for large lists, in the arena of REPLICA.  They name the client and
- * the path only as far as `top` would for VIEWER, which is NULL for a caller who may not run `top`. */
-struct zk_survey_task;
-zk_health_finding_vector_t zk_stuck_clients_findings(zk_replica_t *replica, const struct zk_survey_task *viewer);
+ * the path only if SHOWS_DETAILS. */
+zk_health_finding_vector_t zk_stuck_clients_findings(zk_replica_t *replica, bool shows_details);
 
 #endif

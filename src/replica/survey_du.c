@@ -17,8 +17,6 @@ typedef struct du_level {
     const zk_znode_t *znode;
     size_t path_bytes;
     zk_du_sum_t sum;
-    bool may_list;
-    bool is_visible; /* the asker may list it, and all levels above it */
     int64_t children, list_bytes;
     int64_t largest;   /* the key of its largest child so far */
     zk_blob_t *mostly; /* the path of that child, or of what makes up most of it; NULL: none */
@@ -98,7 +96,7 @@ static void check_list(du_t *du, const du_level_t *level)
 {
     zk_du_row_t row = {zk_str("/"), {level->children, level->list_bytes, 0}, ZK_STR_NULL};
 
-    if (!level->is_visible || level->list_bytes <= du->task->replica->large_response_bytes)
+    if (level->list_bytes <= du->task->replica->large_response_bytes)
         return;
     if (level->path_bytes > 0)
         row.path = zk_str_n((const char *)du->path.data, level->path_bytes);
@@ -132,7 +130,7 @@ static void leave(du_t *du)
     }
     if (depth_of(du) == 1) {
         add_row(du, &level, key);
-    } else if (parent->may_list && key > parent->largest) {
+    } else if (key > parent->largest) {
         parent->largest = key;
         zk_blob_release(parent->mostly);
         parent->mostly = level.mostly != NULL ? level.mostly : zk_blob_copy(du->path.data, level.path_bytes);
@@ -145,12 +143,9 @@ static void leave(du_t *du)
 
 static void enter(du_t *du, const zk_znode_t *znode)
 {
-    const bool may_list = zk_znode_first_child(znode) != NULL && zk_survey_may_read(du->task, znode);
     const du_level_t level = {.znode = znode,
                            .path_bytes = zk_buffer_size(&du->path),
                            .sum = {1, (int64_t)zk_str_size(zk_znode_data(znode)), zk_znode_memory(znode)},
-                           .may_list = may_list,
-                           .is_visible = may_list && (depth_of(du) == 0 || last_level(du)->is_visible),
                            .list_bytes = ZK_CHILD_LIST_FIXED_BYTES};
 
     zk_buffer_append(&du->levels, &level, sizeof(level));

@@ -30,8 +30,7 @@ static zk_code_t respond(zk_survey_task_t *task, bool is_public)
         task->state = memcpy(zk_malloc(sizeof(int64_t)), &replica->mono_ms, sizeof(int64_t));
     request.may_name_znodes = !is_public && zk_str_size(zk_identities_at(task->identities, 0).id) > 0;
     if (!is_public)
-        request.findings =
-            zk_stuck_clients_findings(replica, request.may_name_znodes && zk_survey_admits(task) ? task : NULL);
+        request.findings = zk_stuck_clients_findings(replica, zk_identities_is_super(task->identities));
     request.received_ms = *(const int64_t *)task->state;
     task->has_more = task->waits = !replica->health_reporter(replica->health_baton, &request, &task->answer);
     return ZK_CODE_OK;

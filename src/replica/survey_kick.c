@@ -1,9 +1,7 @@
-/* survey_kick.c -- ends a session, or closes its connection, for an administrator.
+/* survey_kick.c -- ends a session, or closes its connection, for the superuser.
  *
  * The origin ends a global session, with a closeSession that every leader accepts, also a Java one, and answers when
- * that is applied.  A local session and a connection exist at one member only, which has to get the question.
- *
- * Who is no administrator may ask an open server, but may only end a session whose ephemerals it could delete. */
+ * that is applied.  A local session and a connection exist at one member only, which has to get the question. */
 #include "replica/survey_kinds.h"
 
 #include <inttypes.h>
@@ -13,29 +11,6 @@
 #include "replica/replica_internal.h"
 #include "replica/sessions.h"
 #include "wire/codec.h"
-
-typedef struct kick_check {
-    const zk_survey_task_t *task;
-    bool is_allowed;
-} kick_check_t;
-
-static void check_ephemeral(void *baton, zk_znode_t *znode)
-{
-    kick_check_t *check = baton;
-
-    check->is_allowed = check->is_allowed &&
-                        zk_acl_allows(&check->task->replica->options.auth, zk_znode_acl(zk_znode_parent(znode)),
-                                      ZK_PERM_DELETE, check->task->identities);
-}
-
-static bool may_kick(const zk_survey_task_t *task, int64_t session_id)
-{
-    kick_check_t check = {task, true};
-
-    if (!task->is_administrator)
-        zk_tree_visit_ephemerals(task->replica->tree, session_id, check_ephemeral, &check);
-    return check.is_allowed;
-}
 
 static void audit(const zk_survey_task_t *task, const zk_kick_question_t *question, const char *result)
 {
@@ -88,10 +63,6 @@ zk_code_t zk_kick_answer(zk_survey_task_t *task)
         return ZK_CODE_MARSHALLING_ERROR;
     if (task->state != NULL)
         return answer_when_ended(task, question.session_id);
-    if (!may_kick(task, question.session_id)) {
-        audit(task, &question, ZK_AUDIT_FAILURE);
-        return ZK_CODE_NO_AUTH;
-    }
     audit(task, &question, ZK_AUDIT_INVOKED);
     answer.has_acted = act(task, &question);
     if (answer.has_acted)

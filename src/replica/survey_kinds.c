@@ -1,8 +1,6 @@
 /* survey_kinds.c -- checks who may ask the question of a survey, and finds the function that answers it.
  *
- * Each member checks for itself, by its own configuration.  A caller who needs no credentials on a server with an open
- * root can take all permissions by changing its ACL, and so may ask.  Otherwise only administrators may, even on the
- * server's machine: responses show who the other clients are and what they do. */
+ * Only the superuser may ask: responses show who the other clients are and what they do. */
 #include "replica/survey_kinds.h"
 
 #include "base/utf8.h"
@@ -33,65 +31,13 @@ static const kind_row_t *kind_of(const zk_survey_task_t *task)
     return is_known && kinds[task->kind].answer != NULL ? &kinds[task->kind] : NULL;
 }
 
-/* ---- rights ---- */
-
-static bool owns_root(const zk_replica_t *replica, const zk_identities_t *identities)
-{
-    const zk_znode_t *root = zk_tree_find(replica->tree, zk_str("/"));
-    bool owns = root != NULL;
-
-    for (int32_t perm = 1; owns && perm <= ZK_PERM_ALL; perm <<= 1)
-        owns = zk_acl_allows(&replica->options.auth, zk_znode_acl(root), perm, identities);
-    return owns;
-}
-
-void zk_replica_set_certified(zk_replica_t *replica, zk_certified_t certified)
-{
-    replica->options.certified = certified;
-}
-
-bool zk_survey_admits(zk_survey_task_t *task)
-{
-    const zk_replica_t *replica = task->replica;
-    zk_identities_t *anybody = zk_identities_for_address(zk_str(""));
-    bool is_root_open = owns_root(replica, anybody);
-
-    zk_identities_release(anybody);
-    task->is_administrator = zk_replica_may_reconfigure(replica, task->identities) ||
-                             (!is_root_open && owns_root(replica, task->identities));
-    return task->is_administrator ||
-           (is_root_open && !replica->options.auth.enforce_enabled &&
-            !zk_admission_needs_certificate(replica->options.certified, zk_identities_at(task->identities, 0).id));
-}
-
-bool zk_survey_may_read(const zk_survey_task_t *task, const zk_znode_t *znode)
-{
-    return zk_acl_allows(&task->replica->options.auth, zk_znode_acl(znode), ZK_PERM_READ, task->identities);
-}
-
-bool zk_survey_may_list(const zk_survey_task_t *task, zk_str_t path)
-{
-    const zk_znode_t *above;
-
-    if (zk_str_equal_c(path, "/") || zk_identities_is_super(task->identities))
-        return true;
-    above = zk_str_starts_with(path, "/") ? zk_tree_find(task->replica->tree, zk_path_parent(path)) : NULL;
-    if (above == NULL)
-        return false;
-    while (above != NULL && zk_survey_may_read(task, above))
-        above = zk_znode_parent(above);
-    return above == NULL;
-}
-
 zk_code_t zk_survey_find(const zk_survey_task_t *task, zk_str_t path, const zk_znode_t **znode)
 {
     *znode = NULL;
     if (zk_str_is_null(path) || !zk_path_is_valid(path))
         return ZK_CODE_BAD_ARGUMENTS;
     *znode = zk_tree_find(task->replica->tree, path);
-    if (*znode == NULL)
-        return ZK_CODE_NO_NODE;
-    return zk_survey_may_read(task, *znode) ? ZK_CODE_OK : ZK_CODE_NO_AUTH;
+    return *znode != NULL ? ZK_CODE_OK : ZK_CODE_NO_NODE;
 }
 
 void zk_survey_identity(const zk_identities_t *identities, zk_buffer_t *text)
@@ -147,7 +93,7 @@ int32_t zk_survey_task_check(zk_survey_task_t *task)
         return ZK_CODE_UNIMPLEMENTED;
     if (task->kind == ZK_SURVEY_HEALTH) /* not for sessions; the origin checks an operator's permission */
         return task->asker == NULL ? ZK_CODE_OK : ZK_CODE_NO_AUTH;
-    if (task->kind == ZK_SURVEY_STATE || zk_survey_admits(task))
+    if (task->kind == ZK_SURVEY_STATE || zk_identities_is_super(task->identities))
         return ZK_CODE_OK;
     task->argument = zk_reader(task->question->bytes, task->question->size);
     if (kind->refused != NULL)

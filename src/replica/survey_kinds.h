@@ -11,7 +11,6 @@
 typedef struct zk_survey_task {
     zk_replica_t *replica;
     zk_identities_t *identities; /* the asker's */
-    bool is_administrator;       /* else this server is open to all */
     bool is_origin;              /* the asker is a client of this server */
     const zk_replica_client_t *asker; /* that client, in the first step; else NULL */
     zk_reader_t argument;        /* from its beginning in each step; the bytes stay until the end */
@@ -41,14 +40,7 @@ void zk_survey_task_end(zk_survey_task_t *task);
 
 /* ---- for the kinds ---- */
 
-/* May the asker run `top` and the like?  Sets `is_administrator`. */
-bool zk_survey_admits(zk_survey_task_t *task);
-/* May the asker list the children of ZNODE? */
-bool zk_survey_may_read(const zk_survey_task_t *task, const zk_znode_t *znode);
-/* Could the asker find PATH by listing: may it read each znode above PATH?  If the parent is missing, it may have been
- * closed, and only the superuser may. */
-bool zk_survey_may_list(const zk_survey_task_t *task, zk_str_t path);
-/* The *ZNODE at PATH, which the asker has named and must be allowed to read. */
+/* The *ZNODE at PATH, which the asker has named. */
 zk_code_t zk_survey_find(const zk_survey_task_t *task, zk_str_t path, const zk_znode_t **znode);
 
 /* Append who IDENTITIES are, without address and digests of passwords: "digest:bob, sasl:app"; nothing for an anonymous

@@ -19,7 +19,6 @@ typedef struct locks_survey {
     /* Only to compare: these znodes may be gone. */
     const zk_znode_t *top;
     const zk_znode_t *parent; /* of the last contender */
-    bool is_hidden;           /* its children */
     zk_locks_answer_t head;
     zk_buffer_t path;
 } locks_t;
@@ -42,29 +41,18 @@ static bool is_lease(zk_str_t name)
     return zk_str_size(name) >= tail && memcmp(name.data + zk_str_size(name) - tail, ending, size) == 0;
 }
 
-static bool is_hidden(locks_t *locks, const zk_znode_t *parent)
-{
-    for (; parent != locks->top; parent = zk_znode_parent(parent), locks->cost++)
-        if (!zk_survey_may_read(locks->task, parent))
-            return true;
-    return false;
-}
-
 static void write_contender(locks_t *locks, const zk_znode_t *znode, int64_t session_id)
 {
     const zk_znode_t *parent = zk_znode_parent(znode);
     zk_lock_znode_t row = {ZK_STR_NULL, zk_znode_name(znode), session_id, 0};
     zk_stat_t stat;
 
-    if (parent != locks->parent && !(locks->is_hidden = is_hidden(locks, parent))) {
+    if (parent != locks->parent) {
         zk_buffer_clear(&locks->path);
         zk_znode_path(parent, &locks->path);
         row.parent = zk_str_n((const char *)zk_buffer_bytes(&locks->path), zk_buffer_size(&locks->path));
     }
     locks->parent = parent;
-    locks->head.hidden += locks->is_hidden;
-    if (locks->is_hidden)
-        return;
     zk_znode_stat(znode, &stat);
     if (stat.ctime >= 0 && stat.ctime < locks->task->replica->wall_ms) /* it is by a leader's clock */
         row.age_ms = locks->task->replica->wall_ms - stat.ctime;
@@ -118,7 +106,6 @@ zk_code_t zk_locks_answer(zk_survey_task_t *task)
     for (locks->cost = 0; task->has_more && locks->cost < (size_t)task->replica->options.read_step_cost;
          locks->cost += ZNODES_AT_ONCE * ZNODE_COST)
         task->has_more = zk_scan_step(locks->scan, ZNODES_AT_ONCE);
-    zk_put_u32(zk_buffer_bytes(&task->answer), (uint32_t)locks->head.hidden);
     zk_put_u32(zk_buffer_bytes(&task->answer) + 4, (uint32_t)locks->head.znodes.count);
     return ZK_CODE_OK;
 }

@@ -322,7 +322,7 @@ static zk_top_slow_vector_t list_slowest(zk_top_work_t *work)
         zk_top_slow_t *slow = &list.items[list.count];
 
         slow->client = describe(&sample->client);
-        slow->path = zk_top_shown_path(work->task, path_of(sample), &slow->is_below);
+        slow->path = zk_top_shown_path(path_of(sample), &slow->is_below);
         slow->operation = sample->type;
         slow->code = sample->code;
         slow->took_us = recent[list.count]->took_us;

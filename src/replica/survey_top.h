@@ -63,7 +63,7 @@ static inline double zk_top_item_value(const zk_top_work_t *work, const zk_top_i
  * group of its own. */
 double zk_top_group_paths(zk_top_work_t *work);
 
-/* As much of a sample's PATH as the asker may see; *IS_BELOW: that is not all. */
-zk_str_t zk_top_shown_path(zk_survey_task_t *task, zk_str_t path, bool *is_below);
+/* The znode of a sample's PATH; *IS_BELOW: the path was cut after that znode. */
+zk_str_t zk_top_shown_path(zk_str_t path, bool *is_below);
 
 #endif

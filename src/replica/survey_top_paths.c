@@ -2,8 +2,7 @@
  *
  * A path has a group if it has a large enough share of all.  What is left below a znode is added up, and has a group if
  * that is enough, else it is passed to the parent.  So each sample is in one group, and a client that spreads its
- * requests over a million znodes shows as the subtree that they are in (hierarchical heavy hitters).
- * Paths that the asker may not list are left to their parent too. */
+ * requests over a million znodes shows as the subtree that they are in (hierarchical heavy hitters). */
 #include <stdlib.h>
 
 #include "replica/survey_top.h"
@@ -28,24 +27,12 @@ static int32_t end_of_name(zk_str_t path, int32_t at)
     return slash == NULL ? path.length : (int32_t)(slash - path.data) + 1;
 }
 
-/* May the asker see NAME, a path that may have a slash after it? */
-static bool is_shown(const zk_survey_task_t *task, zk_str_t name)
+zk_str_t zk_top_shown_path(zk_str_t path, bool *is_below)
 {
-    name.length -= name.data[name.length - 1] == '/' ? 1 : 0;
-    return zk_survey_may_list(task, name);
-}
-
-zk_str_t zk_top_shown_path(zk_survey_task_t *task, zk_str_t path, bool *is_below)
-{
-    *is_below = false;
-    if (path.length <= 0)
-        return path.length == 0 ? zk_str("/") : path;
-    for (int32_t at = 1; path.data[at - 1] == '/'; at = end_of_name(path, at))
-        if (at == path.length || !is_shown(task, zk_str_n(path.data, (size_t)end_of_name(path, at)))) {
-            *is_below = true;
-            return zk_str_n(path.data, at == 1 ? 1 : (size_t)at - 1);
-        }
-    return path;
+    *is_below = path.length > 0 && path.data[path.length - 1] == '/';
+    if (path.length == 0)
+        return zk_str("/");
+    return *is_below && path.length > 1 ? zk_str_n(path.data, (size_t)path.length - 1) : path;
 }
 
 /* ---- groups ---- */
@@ -106,7 +93,7 @@ static double group_below(const path_grouping_t *grouping, int32_t begin, int32_
         next = end_of_run(work, first, name, is_prefix, &sum);
         is_enough = sum > 0 && sum >= grouping->enough &&
                     (next - first >= SEQUENTIAL_SAMPLES_MIN || !is_sequential(name));
-        if (!is_enough || name.length == at || !is_shown(work->task, name))
+        if (!is_enough || name.length == at)
             rest += sum;
         else if (is_prefix)
             rest += group_below(grouping, first, next, name.length);

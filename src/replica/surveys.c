@@ -23,7 +23,7 @@
 #define COLLECTED_BYTES_MAX (INT64_C(48) * 1024 * 1024)
 
 /* Each source has its own slots, so that it cannot block the others.  The console needs only one. */
-typedef enum survey_source { FROM_ADMINISTRATOR, FROM_ANY_SESSION, FROM_OPERATOR, FROM_CONSOLE } survey_source_t;
+typedef enum survey_source { FROM_SUPERUSER, FROM_ANY_SESSION, FROM_OPERATOR, FROM_CONSOLE } survey_source_t;
 
 enum { PARTS_MAX = 4096, SLOTS = (int)FROM_CONSOLE * ZK_SURVEYS_MAX + 1 };
 
@@ -253,7 +253,7 @@ static void close_survey(zk_surveys_t *surveys, survey_t *survey)
 
 static bool has_session(const survey_t *survey)
 {
-    return survey->source == FROM_ADMINISTRATOR || survey->source == FROM_ANY_SESSION;
+    return survey->source == FROM_SUPERUSER || survey->source == FROM_ANY_SESSION;
 }
 
 /* The client of SURVEY, whose first request it is; NULL: it is gone or closed, or has no session. */
@@ -277,7 +277,7 @@ static bool decode_request(const zk_replica_t *replica, const zk_request_t *requ
     return zk_record_decode(&zk_record_survey_request, decoded, &reader, replica->arena);
 }
 
-/* Checked before REQUEST has a place, else clients without rights could keep all places from an administrator. */
+/* Checked before REQUEST has a place, else clients without permission could keep all places from the superuser. */
 static int32_t refusal(zk_replica_t *replica, const zk_replica_client_t *client, const zk_request_t *request,
                        zk_survey_request_t *decoded)
 {
@@ -312,7 +312,7 @@ bool zk_surveys_begin(zk_replica_t *replica, zk_replica_client_t *client, zk_req
 {
     zk_survey_request_t decoded = {0};
     int32_t code = refusal(replica, client, request, &decoded);
-    survey_source_t source = decoded.kind == ZK_SURVEY_STATE ? FROM_ANY_SESSION : FROM_ADMINISTRATOR;
+    survey_source_t source = decoded.kind == ZK_SURVEY_STATE ? FROM_ANY_SESSION : FROM_SUPERUSER;
 
     if (code == ZK_CODE_OK && open_survey(replica->surveys, source, client->handle) != NULL) {
         request->awaits_files = true;

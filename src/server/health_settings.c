@@ -1,6 +1,8 @@
 /* health_settings.c -- lists the settings of a server that should be equal on all members. */
 #include "server/health_settings.h"
 
+#include <string.h>
+
 #include "wire/health.h"
 
 /* Members of other releases compare these names and values as text, so their spelling must not change. */
@@ -13,7 +15,9 @@ static void add_if_marked(void *baton, const zk_config_value_t *value)
 {
     if ((value->mark & ZK_MARK_SHARED) == 0)
         return;
-    if (value->text == NULL && !value->is_secret)
+    if (strcmp(value->key, "feed.enabled") == 0) /* 0.7.0 reports `true` by default, which nobody should copy */
+        add_setting(baton, "feed.enabled (past changes for all clients)", value->text);
+    else if (value->text == NULL && !value->is_secret)
         add_setting(baton, value->key, "not set");
     else
         add_setting(baton, value->key,

@@ -1,4 +1,4 @@
-/* permit.c -- verifies that a local connection belongs to an administrator of this machine. */
+/* permit.c -- verifies that a local connection belongs to an owner of the server's data. */
 #include "server/permit.h"
 
 #include <string.h>
@@ -7,38 +7,43 @@
 
 #include "base/plat.h"
 #include "server/server_internal.h"
-#include "store/datadir.h"
 #include "transport/permit.h"
 
-const char *zk_permit_path(const char *data_dir, const uint8_t *token, uint16_t client_port, apr_pool_t *pool)
+zk_secret_t zk_permit_create_password(apr_pool_t *pool)
 {
-    uint8_t input[ZK_PERMIT_TOKEN_BYTES + sizeof(uint32_t)], hash[PLAT_DIGEST_BYTES_MAX];
-    size_t size = 0;
+    apr_uint64_t random[2];
 
-    memcpy(input, token, ZK_PERMIT_TOKEN_BYTES);
-    zk_put_u32(input + ZK_PERMIT_TOKEN_BYTES, client_port);
-    if (plat_digest_kind(PLAT_DIGEST_SHA256, input, sizeof(input), hash, &size) != APR_SUCCESS)
-        return NULL;
-    return apr_psprintf(pool,
-                        "%s/" ZK_STORE_VERSION_DIR "/paddock.permit.%016" APR_UINT64_T_HEX_FMT
-                        "%016" APR_UINT64_T_HEX_FMT,
-                        data_dir, (apr_uint64_t)zk_get_u64(hash), (apr_uint64_t)zk_get_u64(hash + sizeof(uint64_t)));
+    ZK_ASSERT(plat_random_bytes(random, sizeof(random)) == APR_SUCCESS);
+    return zk_secret(apr_psprintf(pool, "%016" APR_UINT64_T_HEX_FMT "%016" APR_UINT64_T_HEX_FMT, random[0], random[1]));
 }
 
-bool zk_permit_verify(void *baton, uint64_t client, const uint8_t *token)
+static bool has_file(const zk_server_t *server, zk_permit_kind_t kind, const uint8_t *token, apr_socket_t *socket)
 {
-    zk_server_t *server = baton;
-    zk_event_t event = {.type = ZK_EVENT_CLIENT_PROVED, .client_proved = {.client = client, .has_permit = true}};
     apr_pool_t *scratch;
     apr_finfo_t info;
     const char *path;
-    bool is_valid;
+    bool exists;
 
     apr_pool_create_ex(&scratch, server->pool, zk_pool_abort, NULL);
-    path = zk_permit_path(server->config->data_dir_absolute, token, zk_net_peer_port(server->net, client), scratch);
-    is_valid = path != NULL && apr_stat(&info, path, APR_FINFO_TYPE, scratch) == APR_SUCCESS;
+    path = zk_permit_path(server->config->data_dir_absolute, kind, token, socket, true, scratch);
+    exists = path != NULL && apr_stat(&info, path, APR_FINFO_TYPE, scratch) == APR_SUCCESS;
     apr_pool_destroy(scratch);
-    if (is_valid)
+    return exists;
+}
+
+bool zk_permit_verify(void *baton, uint64_t client, apr_socket_t *socket, const uint8_t *token, zk_buffer_t *response)
+{
+    zk_server_t *server = baton;
+    zk_event_t event = {.type = ZK_EVENT_CLIENT_PROVED, .client_proved = {.client = client, .has_permit = true}};
+
+    if (memcmp(token, ZK_PERMIT_ASK_DIRECTORY, ZK_PERMIT_TOKEN_BYTES) == 0) {
+        zk_buffer_printf(response, "%c%s", ZK_PERMIT_DENIED, server->config->data_dir_absolute);
+    } else if (has_file(server, ZK_PERMIT_PASSWORD, token, socket)) {
+        zk_buffer_printf(response, "%c%s", ZK_PERMIT_ACCEPTED, zk_secret_reveal(server->owner_password));
+    } else if (has_file(server, ZK_PERMIT_MAINTENANCE, token, socket)) {
+        zk_buffer_printf(response, "%c", ZK_PERMIT_ACCEPTED);
         zk_server_step(server, &event);
-    return is_valid;
+        return true;
+    }
+    return false;
 }

@@ -184,6 +184,7 @@ static apr_status_t load(zk_restore_t *restore, const char *path)
     apr_status_t rv;
 
     zk_settings_replica(&options, restore->server->config);
+    options.auth.owner_password = restore->server->owner_password;
     zk_settings_store(&limits, restore->server->config);
     restore->replica = zk_replica_create(&options);
     restore->zxid = 0;

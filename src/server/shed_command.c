@@ -32,7 +32,6 @@ typedef struct shed_body {
 
 typedef struct shed_request {
     zk_backup_request_t request;
-    bool is_local;
     const char *fault; /* of the body; NULL: none */
     long percentage;
 } shed_request_t;
@@ -115,20 +114,15 @@ static bool refuses(const shed_request_t *asked, const zk_admin_facts_t *facts)
 
     if (zk_backup_refuses(request, facts, &rules))
         return true;
-    if (!asked->is_local && !zk_access_may_reconfigure(facts->replica, &claim)) {
+    if (!zk_access_is_super(facts->replica, &claim)) {
         audit(request, ZK_AUDIT_FAILURE);
-        zk_backup_answer(request, 403, "Not authorized: a remote caller needs write permission on /zookeeper/config, "
-                                       "which the superuser has");
+        zk_backup_answer(request, 403, "Not authorized: only the superuser may do this; `zkserver password` prints "
+                                       "its password on this server's machine");
         return true;
     }
     if (asked->fault != NULL)
         zk_backup_answer(request, 400, asked->fault);
     return asked->fault != NULL;
-}
-
-static bool is_loopback(const char *address)
-{
-    return strcmp(address, "127.0.0.1") == 0 || strcmp(address, "::1") == 0 || strcmp(address, "0:0:0:0:0:0:0:1") == 0;
 }
 
 static bool shed(zk_inquiry_t *inquiry, const zk_admin_facts_t *facts, zk_buffer_t *out)
@@ -140,7 +134,6 @@ static bool shed(zk_inquiry_t *inquiry, const zk_admin_facts_t *facts, zk_buffer
     zk_json_writer_t json;
 
     (void)out;
-    asked->is_local = asked->is_local && is_loopback(asked->request.address); /* a proxy may have named another */
     if (refuses(asked, facts))
         return false;
     event.shed.count = (int32_t)((zk_replica_count_clients(server->replica) * (int64_t)asked->percentage + 50) / 100);
@@ -175,7 +168,6 @@ static bool take_part(void *baton, zk_http_exchange_t *exchange, const void *byt
         return true;
     asked = zk_calloc(1, sizeof(*asked));
     asked->fault = read_percentage(&asked->percentage, body->text);
-    asked->is_local = body->server->config->maintenance_trusts_local && is_loopback(zk_http_client(exchange));
     (void)zk_backup_ask(&asked->request, body->server, exchange, NAME, shed);
     return true;
 }

@@ -24,7 +24,7 @@ typedef struct zk_survey_locks {
     zk_survey_lock_t *items; /* the longest wait first; then those without waiters, the oldest first */
     int32_t count;
     int32_t total;  /* also beyond the limit */
-    int32_t hidden; /* znodes of contenders that the asker may not list */
+    int32_t hidden; /* always 0 for the superuser */
     zk_survey_t survey;
 } zk_survey_locks_t;
 

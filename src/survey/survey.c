@@ -85,7 +85,7 @@ const char *zk_survey_why(int32_t code)
     case ZK_SURVEY_TOO_LONG:
         return "cannot send so long an answer, or take so long a question";
     case ZK_CODE_NO_AUTH:
-        return "refuses: it is closed, and answers only an administrator";
+        return "responds only to the superuser";
     case ZK_CODE_THROTTLED_OP:
         return "is busy with other questions";
     default:

@@ -73,6 +73,8 @@ static inline const char *zk_opcode_name(int32_t opcode)
 }
 
 enum { ZK_XID_NOTIFICATION = -1, ZK_XID_PING = -2, ZK_XID_AUTH = -4, ZK_XID_SET_WATCHES = -8 };
+/* Of an auth packet of the scheme `super`, which only Paddock accepts. */
+enum { ZK_XID_OWNER = -20 };
 
 /* CreateRequest.flags */
 enum {

@@ -12,6 +12,7 @@
 #include "client/requests.h"
 #include "wire/code.h"
 #include "wire/opcode.h"
+#include "zkcli/superuser.h"
 #include "zkcli/tools.h"
 
 enum { STEP_MS = 100, POLL_MS = 500 };
@@ -68,6 +69,7 @@ static int32_t await_session(void *owner, bool is_retry)
             feed->consumer.lacking = 0; /* a new client has the servers in another order */
             if (!zk_shell_connect(shell, apr_pstrdup(shell->scratch, shell->connect)))
                 break;
+            zk_cli_begin_superuser(shell);
         }
         if (zk_client_session_id(shell->client) == 0) /* a new session has a whole timeout to authenticate */
             since_ms = plat_monotonic_ms();
@@ -149,6 +151,7 @@ void zk_cli_feed_begin(zk_cli_feed_t *feed, zk_shell_t *shell, const char *comma
 
     *feed = (zk_cli_feed_t){.shell = shell, .command = command, .path = path};
     zk_client_feed_init(&feed->consumer, &calls, feed);
+    zk_cli_begin_superuser(shell);
 }
 
 static int32_t ok_if_over(const zk_cli_feed_t *feed, int32_t code)
@@ -200,10 +203,10 @@ int32_t zk_cli_feed_next(zk_cli_feed_t *feed, zk_changes_response_t *response)
 int zk_cli_feed_finish(zk_cli_feed_t *feed, int32_t code)
 {
     if (code == ZK_CODE_UNIMPLEMENTED)
-        return zk_cli_complain(
-            feed->shell,
-            "this server cannot tell past changes: it is ZooKeeper's, or an older Paddock, or it has "
-            "feed.enabled=false");
+        return zk_cli_complain(feed->shell,
+                               "this server cannot tell past changes: it is ZooKeeper's, or an older Paddock");
+    if (code == ZK_CODE_NO_AUTH)
+        return zk_cli_deny(feed->shell, " With feed.enabled=true, a server shows past changes to all clients.");
     if (code == ZK_CLIENT_FEED_GONE || code == ZK_CLIENT_FEED_AHEAD)
         return ZK_CLI_FAILED;
     return zk_cli_finish(feed->shell, code == NO_SERVER ? ZK_CODE_CONNECTION_LOSS : code, feed->path);

@@ -14,6 +14,7 @@
 #include "zkcli/commands.h"
 #include "zkcli/hints.h"
 #include "zkcli/print.h"
+#include "zkcli/superuser.h"
 #include "zkcli/tools.h"
 #include "zkcli/typed.h"
 #include "wire/opcode.h"
@@ -159,6 +160,8 @@ static int run_command(zk_shell_t *shell, const zk_cli_command_t *command,
     int exit_code;
 
     zk_cli_begin_progress(shell);
+    if ((command->traits & ZK_CLI_NEEDS_SUPERUSER) != 0)
+        zk_cli_begin_superuser(shell);
     if (!zk_cli_is_ours(command, arguments) || shell->is_gathering) {
         exit_code = command->run(shell, arguments);
     } else {
@@ -171,6 +174,7 @@ static int run_command(zk_shell_t *shell, const zk_cli_command_t *command,
         }
         plat_interrupt_release();
     }
+    zk_cli_end_superuser(shell);
     zk_cli_end_progress(shell);
     return exit_code;
 }

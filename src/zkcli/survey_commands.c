@@ -11,6 +11,7 @@
 #include "survey/kick.h"
 #include "survey/locks.h"
 #include "zkcli/commands.h"
+#include "zkcli/superuser.h"
 #include "zkcli/tools.h"
 
 enum { ROWS_USUAL = 20 };
@@ -39,11 +40,7 @@ int zk_cli_survey_failed(zk_shell_t *shell, int32_t code, const char *path)
         zk_buffer_printf(&shell->err, "the answer is too long for the server; ask for less%s\n",
                          path != NULL ? ", such as a path further down" : "");
     } else if (code == ZK_CODE_NO_AUTH) {
-        zk_buffer_printf(&shell->err, "permission denied: on a secured server, only an administrator may do this "
-                                      "(--auth)");
-        if (path != NULL)
-            zk_buffer_printf(&shell->err, ", and %s has to be readable", path);
-        zk_buffer_append(&shell->err, "\n", 1);
+        return zk_cli_deny(shell, "");
     } else {
         return zk_cli_finish(shell, code, path != NULL ? path : "/");
     }
@@ -222,11 +219,6 @@ int zk_cli_run_kick(zk_shell_t *shell, const zk_arguments_t *arguments)
     if (question.session_id == zk_client_session_id(shell->client))
         return zk_cli_refuse(shell, "that is this zkcli's own session; use close");
     code = zk_survey_kick(&asker, &question, &result);
-    if (code == ZK_CODE_NO_AUTH && result.session != NULL) {
-        zk_cli_complain(shell, "not permitted: only an administrator (--auth) may kick a session with ephemerals "
-                               "that ACLs protect");
-        return zk_cli_fail_by_code(shell, code);
-    }
     if (code != ZK_CODE_OK)
         return zk_cli_survey_failed(shell, code, NULL);
     if (begins_json(shell, arguments, &json)) {
@@ -349,8 +341,6 @@ int zk_cli_run_locks(zk_shell_t *shell, const zk_arguments_t *arguments)
     } else {
         print_locks(shell, &result);
     }
-    if (result.hidden > 0)
-        zk_buffer_printf(&shell->err, "warning: ACLs hide %d znodes of locks\n", (int)result.hidden);
     zk_cli_report_missing(shell, &result.survey);
     return ZK_CLI_OK;
 }

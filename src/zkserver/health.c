@@ -1,6 +1,9 @@
 /* health.c -- `health`: checks the whole ensemble through one member, and prints its problems. */
 #include "zkserver/operator.h"
 
+#include <string.h>
+#include <apr_strings.h>
+
 #include "base/host.h"
 #include "client/requests.h"
 #include "zkserver/own_id.h"
@@ -57,6 +60,24 @@ static void query_direct(const zk_operator_t *op, zk_health_t *health)
     zk_health_query_direct(health, &access);
 }
 
+/* Would the superuser see more than HEALTH has?  A permit could wait for the disk that a critical finding is about. */
+static bool is_worth_a_permit(const zk_health_t *health, apr_pool_t *scratch)
+{
+    bool is_withheld = false;
+
+    for (const zk_health_member_t *item = health->members; item < health->members + health->count; item++) {
+        for (int32_t i = 0; item->report != NULL && i < item->report->findings.count; i++) {
+            const zk_health_finding_t *finding = &item->report->findings.items[i];
+            const char *help = apr_pstrmemdup(scratch, finding->help.data, zk_str_size(finding->help));
+
+            if (item == health->origin && finding->level == ZK_HEALTH_CRITICAL)
+                return false;
+            is_withheld |= help != NULL && strstr(help, ZK_HEALTH_DETAILS_WITHHELD) != NULL;
+        }
+    }
+    return is_withheld;
+}
+
 static zk_health_t *collect(const zk_operator_t *op, bool uses_client_ports, bool probes_outsiders)
 {
     const zk_survey_asker_t asker = {call, op->remote->client, NULL, op->remote->arena};
@@ -76,7 +97,7 @@ zk_health_t *zk_operator_check_health(const zk_operator_t *op, bool uses_client_
     return collect(op, uses_client_ports, false);
 }
 
-/* Members name clients and paths only to an identity that may see them, so send the credential even if the check does
+/* Members name clients and paths only to the superuser, so send the credential even if the check does
  * not require it.  If the server rejects the credential, continue without it.  False: the connection is lost. */
 static bool offer_credential(zk_operator_t *op)
 {
@@ -103,6 +124,9 @@ int zk_health_command(zk_operator_t *op, const zk_operator_plan_t *plan)
     zk_health_level_t level;
     const char *mismatch;
 
+    if (health != NULL && op->remote->credential == NULL && is_worth_a_permit(health, op->scratch) &&
+        zk_operator_become_owner(op))
+        health = collect(op, true, true);
     if (health == NULL)
         return zk_operator_fail(op, ZK_VERB_UNDECIDED, "%s did not complete the health check; try again",
                                 op->remote->connect);

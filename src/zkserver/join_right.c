@@ -156,14 +156,17 @@ static void explain_refusal(FILE *err, zk_remote_list_t *remote, bool has_creden
     const char *login = describe_login(remote);
     const char *who = has_credential ? "this credential" : "a client without a credential";
 
-    fprintf(err, "%s may not %s%s, which requires write permission on /zookeeper/config. ",
-            login != NULL ? login : who,
-            remote->is_operator ? "order planned work from here" : "change the server list",
-            login != NULL && has_credential ? " (nor with this credential)" : "");
+    fprintf(err, "%s may not %s%s, which requires %s. ", login != NULL ? login : who,
+            remote->is_operator ? "order planned work" : "change the server list",
+            login != NULL && has_credential ? " (nor with this credential)" : "",
+            remote->is_operator ? "the superuser" : "write permission on /zookeeper/config");
+    if (remote->is_operator)
+        fputs("On the server's machine, root, an Administrator and the server's account need no credential. ", err);
     if (login != NULL)
         fputs("Log in as a user that `superUser` names in the servers' zoo.cfg, by --user NAME or "
-              "CLIENT_JVMFLAGS=-D" JAAS_FILE "=FILE, or have a superuser grant the permission with setAcl. ",
-              err);
+              "CLIENT_JVMFLAGS=-D" JAAS_FILE "=FILE. ", err);
+    if (login != NULL && !remote->is_operator)
+        fputs("A superuser can also grant the permission with setAcl. ", err);
     fprintf(err,
             "%s the superuser's `super:PASSWORD` into a file and name it with --auth FILE, or "
             "into the environment as " ZK_CREDENTIAL_VARIABLE

@@ -3,12 +3,15 @@
  * One connection is enough: the members pass orders on over their own links, so neither their ports for clients nor
  * their certificates have to be known here.
  *
- * A permit is tried only if a connection without a login is not enough, because it needs a working disk. */
+ * A command that only reads tries a permit only if a connection without a login is not enough, because a permit needs
+ * a working disk. */
 #include "zkserver/operator.h"
 
 #include <stdarg.h>
+#include <apr_strings.h>
 
 #include "base/plat.h"
+#include "cli/owner.h"
 #include "zkserver/credential.h"
 #include "zkserver/join.h"
 
@@ -51,19 +54,33 @@ static apr_status_t find_server(zk_operator_t *op, const zk_operator_plan_t *pla
     return rv == APR_SUCCESS ? zk_remote_list_at(&op->remote, connect, &plan->connection, layer, pool, note) : rv;
 }
 
+static bool names_login(const zk_operator_plan_t *plan)
+{
+    return plan->connection.auth_file != NULL || plan->connection.user != NULL;
+}
+
 /* Is a permit worth trying, after the attempt without a login has returned RV?  A login in the options comes first. */
 static bool needs_permit(const zk_operator_t *op, const zk_operator_plan_t *plan, apr_status_t rv)
 {
-    bool names_login = plan->connection.auth_file != NULL || plan->connection.user != NULL;
-
     if (plan->connect != NULL || op->instance->data_dir == NULL || op->is_earlier_release)
         return false;
-    if (plan->has_log_level || (rv != APR_SUCCESS && rv != ZK_E_CONFIG) || op->remote == NULL)
+    if ((rv != APR_SUCCESS && rv != ZK_E_CONFIG) || op->remote == NULL)
         return true;
-    return !names_login && (rv != APR_SUCCESS || !zk_remote_list_may_change(op->remote));
+    return !names_login(plan) && (rv != APR_SUCCESS || !plan->only_looks || !zk_remote_list_may_change(op->remote));
 }
 
-/* Replace the connection by one of an administrator of this machine; false if that fails. */
+bool zk_operator_become_owner(zk_operator_t *op)
+{
+    apr_sockaddr_t *address = op->remote->client != NULL ? zk_client_address(op->remote->client) : NULL;
+    zk_note_t ignored;
+    const char *password = address != NULL ? zk_owner_password_at(address, op->verbs->pool, &ignored) : NULL;
+
+    if (password != NULL)
+        zk_remote_list_authenticate(op->remote, apr_pstrcat(op->verbs->pool, "super:", password, NULL));
+    return password != NULL;
+}
+
+/* Replace the connection by one of an owner of the data; false if that fails. */
 static bool open_with_permit(zk_operator_t *op, const zk_operator_plan_t *plan)
 {
     apr_pool_t *pool = op->verbs->pool;
@@ -75,7 +92,7 @@ static bool open_with_permit(zk_operator_t *op, const zk_operator_plan_t *plan)
     (void)zk_verb_find_own(&connect, &unused, op->instance, pool, &ignored);
     if (connect == NULL)
         return false;
-    op->permit = zk_permit_layer_create(op->instance->data_dir, pool);
+    op->permit = zk_permit_layer_create(op->instance->data_dir, ZK_PERMIT_MAINTENANCE, pool);
     if (zk_remote_list_at(&remote, connect, &plan->connection, &op->permit->functions, pool, &ignored) != APR_SUCCESS) {
         op->is_earlier_release = op->permit->is_unsupported;
         return false;
@@ -121,9 +138,12 @@ int zk_operator_open(zk_operator_t *op, zk_verbs_t *verbs, const zk_instance_t *
     rv = find_server(op, plan, &note);
     if (rv == APR_SUCCESS) {
         op->remote->is_operator = true;
+        op->remote->only_looks = plan->only_looks;
         rv = zk_remote_list_open(op->remote, &note);
         op->is_earlier_release = rv == ZK_E_UNSUPPORTED;
     }
+    if (rv == APR_SUCCESS && plan->connect != NULL && !plan->only_looks && !names_login(plan))
+        (void)zk_operator_become_owner(op);
     if (!(needs_permit(op, plan, rv) && open_with_permit(op, plan)) && !open_with_login(op, &login, rv, &note))
         return ZK_VERB_UNDECIDED;
     return zk_operator_look(op) ? ZK_VERB_OK : zk_operator_lost(op);

@@ -4,9 +4,9 @@
 #ifndef ZK_ZKSERVER_OPERATOR_H
 #define ZK_ZKSERVER_OPERATOR_H
 
+#include "cli/permit_layer.h"
 #include "survey/health.h"
 #include "wire/maintenance.h"
-#include "zkserver/permit_layer.h"
 #include "zkserver/remote_list.h"
 #include "zkserver/verbs_internal.h"
 
@@ -25,6 +25,7 @@ typedef struct zk_operator_plan {
     int64_t successor;
     bool has_log_level;
     zk_log_level_t log_level;
+    bool only_looks; /* no change will be ordered */
     bool is_forced;
     bool is_json;
     int64_t wait_seconds;
@@ -64,6 +65,8 @@ typedef struct zk_operator {
 int zk_operator_open(zk_operator_t *op, zk_verbs_t *verbs, const zk_instance_t *instance,
                      const zk_operator_plan_t *plan);
 void zk_operator_close(zk_operator_t *op);
+/* Authenticate with the password that the server gives to the owner of its data; false if it gives none. */
+bool zk_operator_become_owner(zk_operator_t *op);
 
 /* Send ORDER to the member TO (NULL: the server of the connection), and keep its status. */
 zk_code_t zk_operator_order(zk_operator_t *op, zk_surveyed_t *to, zk_order_t order, int64_t argument);
@@ -90,6 +93,10 @@ typedef int zk_operator_fn_t(zk_operator_t *op, const zk_operator_plan_t *plan);
 
 zk_operator_fn_t zk_handover, zk_drain, zk_undrain, zk_rebalance, zk_ok_to_stop, zk_log_level_command;
 zk_operator_fn_t zk_health_command;
+
+/* It needs no connection of an operator.  IS_NAMED: the user has named INSTANCE. */
+int zk_password_command(zk_verbs_t *verbs, const zk_instance_t *instance, bool is_named,
+                        const zk_operator_plan_t *plan);
 
 /* Query and probe the members of the last survey; the result lives as long as that survey.  With USES_CLIENT_PORTS,
  * members that do not report are queried directly.  Returns NULL if the server is busy or the connection is lost. */

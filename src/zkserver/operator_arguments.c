@@ -1,5 +1,5 @@
 /* operator_arguments.c -- reads the arguments of `handover`, `drain`, `undrain`, `rebalance`, `ok-to-stop`,
- * `health` and `log-level`. */
+ * `health`, `log-level` and `password`. */
 #include "zkserver/operator.h"
 
 #include <string.h>
@@ -20,7 +20,8 @@ static const struct {
                 {"rebalance", zk_rebalance},
                 {"ok-to-stop", zk_ok_to_stop},
                 {"health", zk_health_command},
-                {"log-level", zk_log_level_command}};
+                {"log-level", zk_log_level_command},
+                {"password", NULL}};
 
 static bool take_sids(zk_operator_plan_t *plan, const char *text, apr_pool_t *pool)
 {
@@ -62,7 +63,9 @@ static const char *take_words(zk_operator_plan_t *plan, const char **config, zk_
 
 static bool changes_server(zk_operator_fn_t *run, const zk_operator_plan_t *plan)
 {
-    return run == zk_log_level_command ? plan->has_log_level : run != zk_health_command && run != zk_ok_to_stop;
+    if (run == zk_log_level_command)
+        return plan->has_log_level;
+    return run != zk_health_command && run != zk_ok_to_stop && run != NULL;
 }
 
 int zk_verb_operate(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance)
@@ -104,6 +107,9 @@ int zk_verb_operate(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const z
         instance = zk_instance_find(words->config_dir, config, verbs->pool);
     if (plan.service != NULL && packaged == NULL && zk_service_find(verbs, &named, &instance, true) != ZK_VERB_OK)
         return ZK_VERB_UNDECIDED;
+    if (run == NULL)
+        return zk_password_command(verbs, instance, config != NULL || words->config_dir != NULL, &plan);
+    plan.only_looks = !changes_server(run, &plan);
     code = zk_operator_open(&op, verbs, instance, &plan);
     if (code == ZK_VERB_OK)
         code = run(&op, &plan);

@@ -4,6 +4,7 @@
 #include <string.h>
 #include <apr_strings.h>
 
+#include "auth/scheme.h"
 #include "base/log.h"
 #include "base/plat.h"
 #include "cli/output.h"
@@ -340,9 +341,9 @@ zk_code_t zk_remote_list_order(zk_remote_list_t *remote, const zk_maintenance_re
     return order.code;
 }
 
-static zk_code_t ask_status(zk_remote_list_t *remote)
+static zk_code_t ask_status(zk_remote_list_t *remote, zk_order_t order)
 {
-    const zk_maintenance_request_t request = {ZK_ORDER_STATUS, ZK_NO_SERVER, ZK_NO_SERVER, 0};
+    const zk_maintenance_request_t request = {order, ZK_NO_SERVER, ZK_NO_SERVER, 0};
     zk_maintenance_status_t status;
 
     return zk_remote_list_order(remote, &request, &status);
@@ -364,7 +365,7 @@ apr_status_t zk_remote_list_read(zk_remote_list_t *remote, zk_note_t *note)
         if (rv != APR_SUCCESS)
             return rv;
         zk_arena_reset(remote->arena);
-        code = remote->is_operator ? (int32_t)ask_status(remote)
+        code = remote->is_operator ? (int32_t)ask_status(remote, ZK_ORDER_STATUS)
                                    : zk_client_get_config(remote->client, false, &data, NULL, remote->arena);
         if (remote->is_operator && (code == ZK_CODE_OK || code == ZK_CODE_NO_AUTH))
             return APR_SUCCESS;
@@ -429,7 +430,7 @@ void zk_remote_list_authenticate(zk_remote_list_t *remote, const char *credentia
 bool zk_remote_list_may_change(zk_remote_list_t *remote)
 {
     if (remote->is_operator)
-        return ask_status(remote) != ZK_CODE_NO_AUTH;
+        return ask_status(remote, remote->only_looks ? ZK_ORDER_STATUS : ZK_ORDER_PROBE) != ZK_CODE_NO_AUTH;
     return zk_client_set_data(remote->client, zk_str(config_path), zk_str(""), INT32_MAX, NULL,
                               remote->arena) == ZK_CODE_BAD_VERSION;
 }
@@ -443,7 +444,8 @@ const char *zk_remote_list_super_digest(zk_remote_list_t *remote, apr_pool_t *po
         zk_client_whoami(remote->client, &identities, remote->arena) != ZK_CODE_OK)
         return NULL;
     for (i = 0; i < identities.count; i++)
-        if (zk_str_equal(identities.items[i].auth_scheme, zk_str("super")))
+        if (zk_str_equal_c(identities.items[i].auth_scheme, "super") &&
+            !zk_str_equal_c(identities.items[i].user, ZK_AUTH_OWNER_ID)) /* that password lasts only for one run */
             break;
     return i < identities.count ? zk_credential_digest(remote->credential, pool) : NULL;
 }

@@ -26,6 +26,7 @@ typedef struct zk_remote_list {
     const zk_server_list_t *servers; /* as read last; lives as long as `pool` */
     const char *credential;          /* "user:password"; NULL: none */
     bool requires_login;             /* the servers turn away clients that have not authenticated */
+    bool only_looks;                 /* the operator will order no change */
     bool is_operator;                /* no session is wanted, and no list read: see operator.h */
     zk_str_t after_status;           /* the rest of the last answer to an order, in `arena` */
     zk_arena_t *arena;

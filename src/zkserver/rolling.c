@@ -183,19 +183,33 @@ static int await_others(const rolling_t *rolling, const zk_rolling_server_t *ser
     return ZK_VERB_OK;
 }
 
-/* Fails unless the quorum is known to remain without SERVER, or would not remain even if all others were healthy. */
-static int prepare_stop(const rolling_t *rolling, const zk_rolling_server_t *server)
+/* Run COMMAND on SERVER.  A failure is only printed: a server whose dataDir is gone accepts no permit. */
+static void try_command(const rolling_t *rolling, const zk_rolling_server_t *server, zk_operator_fn_t *command)
 {
     const zk_operator_plan_t plan = {.wait_seconds = rolling->wait_seconds};
     zk_operator_t op;
+
+    if (zk_operator_open(&op, rolling->verbs, server->instance, &plan) == ZK_VERB_OK)
+        (void)command(&op, &plan);
+    zk_operator_close(&op);
+}
+
+/* Fails unless the quorum is known to remain without SERVER, or would not remain even if all others were healthy. */
+static int prepare_stop(const rolling_t *rolling, const zk_rolling_server_t *server)
+{
+    const zk_operator_plan_t plan = {.wait_seconds = rolling->wait_seconds, .only_looks = true};
+    zk_operator_t op;
     int code = zk_operator_open(&op, rolling->verbs, server->instance, &plan);
     bool needs_roll_call = code == ZK_VERB_UNDECIDED && op.is_earlier_release;
+    bool drains = false;
 
     if (code == ZK_VERB_OK && zk_operator_is_indispensable(&op))
         (void)zk_operator_fail(&op, code, "%s has no redundancy: clients wait while it restarts", server->label);
     else if (code == ZK_VERB_OK && (code = zk_ok_to_stop(&op, &plan)) == ZK_VERB_OK)
-        (void)zk_drain(&op, &plan); /* without it the stop moves the clients */
+        drains = true;
     zk_operator_close(&op);
+    if (drains)
+        try_command(rolling, server, zk_drain); /* without it the stop moves the clients */
     if (needs_roll_call)
         return await_others(rolling, server);
     return code == ZK_VERB_OK ? code : ZK_VERB_FAILED;
@@ -204,12 +218,7 @@ static int prepare_stop(const rolling_t *rolling, const zk_rolling_server_t *ser
 /* A server that was drained and then could not be stopped would refuse clients for good. */
 static int undo_drain(const rolling_t *rolling, const zk_rolling_server_t *server)
 {
-    const zk_operator_plan_t plan = {.connect = NULL};
-    zk_operator_t op;
-
-    if (zk_operator_open(&op, rolling->verbs, server->instance, &plan) == ZK_VERB_OK)
-        (void)zk_undrain(&op, &plan);
-    zk_operator_close(&op);
+    try_command(rolling, server, zk_undrain);
     return ZK_VERB_OK;
 }
 

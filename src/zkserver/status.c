@@ -21,6 +21,7 @@
 #include "base/plat.h"
 #include "base/plat_service.h"
 #include "base/value.h"
+#include "cli/permit_layer.h"
 #include "config/config.h"
 #include "config/ports_file.h"
 #include "server/readiness.h"
@@ -32,7 +33,6 @@
 #include "zkserver/own_address.h"
 #include "zkserver/own_id.h"
 #include "zkserver/own_tls.h"
-#include "zkserver/permit_layer.h"
 
 enum {
     PROBE_MS_MAX = 5000, /* for each step of a probe */
@@ -352,7 +352,7 @@ const char *zk_verb_ask_mode(bool *answers, const zk_instance_t *instance, apr_p
         reply = ask(&port, pool, &note);
     /* The certificate may be expired or unusable. */
     if (reply == NULL && port.secure && instance->data_dir != NULL && plat_monotonic_ms() < timeout_ms) {
-        port.layer = &zk_permit_layer_create(instance->data_dir, pool)->functions;
+        port.layer = &zk_permit_layer_create(instance->data_dir, ZK_PERMIT_MAINTENANCE, pool)->functions;
         reply = ask(&port, pool, &note);
     }
     *answers = reply != NULL;

@@ -48,7 +48,8 @@ static const zk_option_t of_installing[] = {
     {NULL, NULL, NULL, 0}};
 
 #define PLANNED_WORK                                                                                                   \
-    "Contacts the server of CONFIG, or HOST:PORT. A remote server requires the superuser's credential.\n"              \
+    "Contacts the server of CONFIG, or HOST:PORT. A remote server requires the superuser's credential, and so does "   \
+    "a change by a user without write access to the dataDir.\n"                                                        \
     "Exit codes: 0 success or yes, 1 failure or no, 2 invalid arguments, 3 the server is unavailable or the result "   \
     "is unknown."
 
@@ -121,10 +122,18 @@ const zk_verb_t zk_verb_table[] = {
      {.name = "log-level",
       .arguments = "[LEVEL] [HOST:PORT] [CONFIG]",
       .purpose = "print the log level, or change it until the next restart",
-      .details = "The levels are TRACE, DEBUG, INFO, WARN and ERROR. A change requires write access to the dataDir of "
-                 "CONFIG, or the superuser's credential.\n" PLANNED_WORK SUPERUSER,
+      .details = "The levels are TRACE, DEBUG, INFO, WARN and ERROR.\n" PLANNED_WORK SUPERUSER,
       .options = {zk_connect_option_list, of_service, of_all},
       .examples = "zkserver log-level\nzkserver log-level debug\nzkserver log-level warn zk2:2181 --auth super.txt\n"}},
+    {zk_verb_operate, NULL, ZK_VERB_OWN_WORDS,
+     {.name = "password",
+      .arguments = "[HOST:PORT] [CONFIG]",
+      .purpose = "print the password of the user super, for the console",
+      .details = "Each server chooses a random password when it starts, and keeps it in memory. It gives that password "
+                 "only to a local user with write access to its dataDir.\n"
+                 "Exit codes: 0 success, 1 failure, 2 invalid arguments.",
+      .options = {of_service, of_all},
+      .examples = "zkserver password\nzkserver password localhost:2191\n"}},
     {zk_verb_check, NULL, 0,
      {.name = "--check",
       .arguments = "[CONFIG]",
@@ -403,7 +412,7 @@ static const zk_syntax_t *verb_syntax(int index)
 }
 
 static const zk_command_group_t groups[] = {
-    {"Run a server", "start,stop,restart,status,health,reload,log-level,--check", false},
+    {"Run a server", "start,stop,restart,status,health,reload,log-level,password,--check", false},
     {"Set up or change an ensemble", "join,leave,initialize,shadow", false},
     {"Planned maintenance", "ok-to-stop,drain,undrain,handover,rebalance", false},
     {"Services", "install,uninstall,list,config,restart-services,protect,selftest", false},

@@ -4,7 +4,7 @@ import pytest
 
 from harness import web
 from harness.client import Client, assert_closed
-from harness.server import Server
+from harness.server import SUPER_AUTH, Server
 
 
 @pytest.fixture
@@ -12,7 +12,7 @@ def server(ours):
     return web.with_admin(Server(ours)).start()
 
 
-def shed(server, body, name='shed_connections', authorization='ip'):
+def shed(server, body, name='shed_connections', authorization='digest ' + SUPER_AUTH.decode()):
     return web.ask(server, '/commands/' + name, 'POST', body, {'Authorization': authorization} if authorization else {})
 
 
@@ -41,6 +41,7 @@ def test_a_wrong_request_closes_nothing(server):
             answer = shed(server, body)
             assert (answer.status, answer.json['error'][:len(error)]) == (400, error), body
     assert shed(server, '{"percentage": 100}', authorization=None).status == 401
+    assert shed(server, '{"percentage": 100}', authorization='ip').status == 403
     assert shed(server, ' ' * 2000).status == 413
     assert web.ask(server, '/commands/shed_connections').status == 405
     client.ping()

@@ -48,16 +48,16 @@ def test_the_level_changes_while_the_server_runs(ours):
 
 
 @everywhere
-def test_only_an_administrator_changes_the_level(ours):
+def test_only_the_superuser_changes_the_level(ours, folder):
     server = Server(ours, TO_STDOUT).start()
     elsewhere = Server(ours, {'clientPort': server.port}).write_config()  # anybody can write such a file
     Path(elsewhere).parent.joinpath('data/version-2').mkdir(parents=True, exist_ok=True)
-    for where in (server.address, elsewhere):
-        assert 'only an administrator' in log_level(server, 'error', where, code=1)
-    assert 'only an administrator' in log_level(server, 'error', server.address, code=1, ZKSERVER_AUTH='super:guess')
+    Path(folder, 'guess').write_text('super:guess')
+    for words in [elsewhere], [server.address, '--auth', folder + '/guess']:
+        assert 'requires the superuser' in log_level(server, 'error', *words, code=3)
     assert log_level(server, server.address) == 'INFO\n'
-    server.wait_for_log('operation=logLevel\tresult=failure')
-    assert log_level(server, 'warn', server.address, ZKSERVER_AUTH=SUPER_AUTH.decode()).startswith('WARN until')
+    server.wait_for_log('operation=maintenance\tresult=failure')
+    assert log_level(server, 'warn', elsewhere, ZKSERVER_AUTH=SUPER_AUTH.decode()).startswith('WARN until')
 
 
 # ---- JSON

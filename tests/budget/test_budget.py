@@ -84,10 +84,10 @@ def test_clients_and_strangers_leave_descriptors_for_files_and_http(ours):
 def test_many_ask_for_changes_at_once_and_read_nothing(ours):
     """The changes come from memory and from the log."""
     server = limit(Server(ours), 128).start()
-    client = Client(server)
+    client = Client(server).authenticate()
     zxid = client.do(w.CREATE, w.create('/a')).zxid
     write(client, 20)
-    consumers = [Client(server) for _ in range(150)]
+    consumers = [Client(server).authenticate() for _ in range(150)]
     with server.paused():
         for consumer in consumers:
             consumer.send(changes(zxid))

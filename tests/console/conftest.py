@@ -9,7 +9,7 @@ from harness.client import Client
 
 @pytest.fixture(scope='module')
 def ensemble(ours):
-    ensemble = content.consoles([ours] * 3)
+    ensemble = content.consoles([ours] * 3, {'feed.enabled': 'true'})
     content.fill(ensemble[1])
     with Client(ensemble[1]) as client:
         content.create_all(client, [('/numbers', b''), ('/names', b''), ('/names/<b>bold<%2fb>&amp;', b'')])

@@ -236,15 +236,15 @@ def test_an_acl_refuses_what_it_forbids(browser, server):
 
 # ---- the past, and ACLs
 
-def open_logged_in(browser, server, view):
+def open_logged_in(browser, server, view, name='deploy'):
     browser.open(url(server, '#/settings'))
-    browser.log_in('deploy', 'secret')
+    browser.log_in(name, 'secret')
     browser.open(url(server, view))
 
 
 def test_history_shows_differences_and_brings_back(browser, ensemble):
     deploy = incidents.make_past(ensemble)
-    open_logged_in(browser, ensemble[1], '#/history/shop')
+    open_logged_in(browser, ensemble[1], '#/history/shop', 'super')
     browser.find('.past .delete', 'digest:cleanup-job from 127.0.0.1')
     assert [text.strip() for text in browser.texts('.past li:first-child :is(del, ins)')] == ['"pool": 40', '"pool": 4']
     assert browser.texts('.past li:nth-child(3) :is(del, ins)') == ['retries=3', 'retries=5', 'timeout=2s']
@@ -266,7 +266,7 @@ def test_history_shows_differences_and_brings_back(browser, ensemble):
 
 def test_odd_names_and_values_of_the_past_stay_text(browser, ensemble):
     incidents.make_odd_past(ensemble, '/odd')
-    browser.open(url(ensemble[1], '#/history/odd'))
+    open_logged_in(browser, ensemble[1], '#/history/odd', 'super')
     browser.find('.past .by', '<b>root<i>\\x1b')
     browser.find('.past .name', '\\u202egpj.exe')
     browser.find('.past ins mark', 'changed')
@@ -292,7 +292,7 @@ def test_the_views_of_all_servers_lead_to_a_kick(browser, ensemble):
     holder, _ = incidents.make_lock(ensemble, '/locks/page', ['stuck', 'waiting'])
     for number in range(50):
         holder.get('/numbers/n%04d' % number, watch=True)
-    open_logged_in(browser, ensemble[2], '#/top')
+    open_logged_in(browser, ensemble[2], '#/top', 'super')
     browser.click('.forms button', 'watches')
     browser.find('.survey tr:first-child', 'digest:stuck')
     browser.open(url(ensemble[2], '#/sizes/'))

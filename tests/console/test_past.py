@@ -17,7 +17,7 @@ from harness.web import with_admin
 
 
 def alone(program, cfg=None):
-    return with_admin(Server(program, {'admin.console.write': 'true', **(cfg or {})})).start()
+    return with_admin(Server(program, {'admin.console.write': 'true', 'feed.enabled': 'true', **(cfg or {})})).start()
 
 
 def tree(server, top):
@@ -58,7 +58,8 @@ def test_history_has_what_the_visitor_may_read(alice, owner):
     assert Visitor(alice.server).ask('GET', 'history', path='/told', subtree=1).json['changes'] == changes[::2]
     assert alice.ask('GET', 'history', path='/told', after=changes[0]['zxid']).json['changes'] == changes[2:]
     asked = '%(session)s@%(zxid)s,0x1@0x1' % changes[0]
-    assert alice.ask('GET', 'writers', changes=asked).json['writers'] == [
+    assert alice.ask('GET', 'writers', changes=asked).status == 403
+    assert Visitor(alice.server, SUPER_AUTH.decode()).ask('GET', 'writers', changes=asked).json['writers'] == [
         {'address': '127.0.0.1', 'identity': 'digest:alice'}, None]
 
 
@@ -165,12 +166,6 @@ def test_a_moment_is_a_zxid_or_a_time_that_the_logs_have(alice, at, status):
     assert alice.ask('POST', 'restore', path='/config', at=at).status == status
 
 
-def test_without_the_feed_there_is_no_past(ours):
-    root = Visitor(alone(ours, {'feed.enabled': 'false'}), SUPER_AUTH.decode())
-    for answer in root.ask('GET', 'history', path='/'), bring_back(root, '/', 'now'):
-        assert answer.status == 403 and 'feed.enabled=false' in answer.text
-
-
 def test_a_subtree_above_the_limit_is_refused_and_its_parts_are_not(ours):
     server = alone(ours, {'memoryLimitInMb': '256'})
     client, alice = Client(server), Visitor(server, 'alice:wonder')
@@ -205,7 +200,7 @@ def test_a_subtree_comes_back_from_the_archive_in_several_transactions(ours, fol
 @pytest.mark.long
 def test_an_observer_with_local_sessions_brings_back_right_after_an_election(ours):
     ensemble = Ensemble([ours] * 4, observers=[4], cfg={
-        'admin.console.write': 'true', 'localSessionsEnabled': 'true', 'ioThreads': '2'})
+        'admin.console.write': 'true', 'localSessionsEnabled': 'true', 'ioThreads': '2', 'feed.enabled': 'true'})
     observer = with_admin(ensemble[4])
     ensemble.start()
     client = Client(observer).authenticate(b'bob:secret')
@@ -217,7 +212,8 @@ def test_an_observer_with_local_sessions_brings_back_right_after_an_election(our
     alice = Visitor(observer, 'alice:wonder')
     assert bring_back(alice, '/app', at).status == 200
     changes = alice.ask('GET', 'history', path='/app').json['changes']
-    writers = alice.ask('GET', 'writers', changes=','.join('%(session)s@%(zxid)s' % one for one in changes)).json
+    root = Visitor(observer, SUPER_AUTH.decode())
+    writers = root.ask('GET', 'writers', changes=','.join('%(session)s@%(zxid)s' % one for one in changes)).json
     assert [one['identity'] for one in writers['writers']] == ['digest:bob', 'digest:bob', 'digest:alice']
 
 

@@ -180,7 +180,7 @@ def test_a_standalone_server_and_wrong_words_are_explained(server, ask):
 def test_only_tls_and_required_logins(ours, ask, folder):
     authority = certificates.Authority(str(folder))
     authority.issue('server', '/CN=server', certificates.HERE)
-    ensemble = three(ours, sessionRequireClientSASLAuth='true')
+    ensemble = three(ours, sessionRequireClientSASLAuth='true', **{'superUser': 'super', 'superUser.1': jaas.BOB[0]})
     for member in ensemble:
         certificates.with_tls(jaas.with_sasl(member), authority)
         member.cfg.update({'clientPort': None, 'clientPortAddress': None})
@@ -201,13 +201,13 @@ def test_only_tls_and_required_logins(ours, ask, folder):
 
 
 @pytest.mark.root
-def test_another_machine_needs_the_rights_of_reconfig(ours, ask):
+def test_another_machine_needs_the_superuser(ours, ask):
     ensemble = Ensemble([ours] * 3, cfg={**steps.PATIENT, 'audit.enable': 'true'}, network=Hosts(3))
     one = web.with_admin(ensemble[1])
     one.cfg.update({'admin.serverAddress': one.host, 'audit.file': one.home + '/audit.log'})
     ensemble.start(leader=3)
     for verb in 'handover', 'drain', 'undrain', 'rebalance', 'ok-to-stop', 'health':
-        assert 'write permission on /zookeeper/config' in ask(one.address, verb, code=UNDECIDED)
+        assert 'requires the superuser' in ask(one.address, verb, code=UNDECIDED)
     ask(one.address, 'drain', code=UNDECIDED, prefix=ensemble[2].prefix, ZKSERVER_AUTH='super:wrong')
     client = Client(one)
     for header, status in ('ip', 403), ('digest bob:any', 403), ('digest ' + SUPER_AUTH.decode(), 200):

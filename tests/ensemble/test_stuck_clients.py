@@ -228,7 +228,7 @@ def test_single_failures_and_strangers_are_healthy(ours):
 
 
 def test_a_large_child_list_is_shown_until_it_shrinks(build):
-    server = web.with_admin(Server(build.server, {'jute.maxbuffer': 25000, 'maintenance.trustLocal': 'false'})).start()
+    server = web.with_admin(Server(build.server, {'jute.maxbuffer': 25000})).start()
     admin = Client(server).authenticate()
     admin.create('/app')
     create_long_list(admin, '/app/queue')
@@ -251,8 +251,7 @@ def test_a_large_child_list_is_shown_until_it_shrinks(build):
     assert 'the child list of /app/queue has 100 children and 21488 bytes' in du('/').stderr
     assert ask(build, server, 'du', '/app/queue')['large_child_lists'] == [
         {'path': '/app/queue', 'children': 100, 'bytes': 21488, 'limit_bytes': 25000}]
-    admin.do(w.SET_ACL, w.set_acl('/app', [(31, 'ip', '192.0.2.1')]))
-    assert 'the largest had 21420 bytes' in health(server) and not du('/').stderr
+    assert 'the largest had 21420 bytes' in health(server, ZKSERVER_AUTH='bob:pw')
     for name in names[:20]:
         admin.delete('/app/queue/' + name)
     assert counts(0) and 'child list' not in health(server) and not du('/app/queue').stderr
@@ -275,21 +274,20 @@ def test_health_sends_a_credential_that_it_does_not_need(ours, tmp_path, has_use
     server = Server(ours, {'jute.maxbuffer': LIMIT, **(cfg if has_users else {})}).start()
     (tmp_path / 'auth').write_bytes(SUPER_AUTH)
     client = Client(server).authenticate()
-    client.do(w.SET_ACL, w.set_acl('/', [(31, 'ip', '192.0.2.1')]))
     for _ in range(3):
         with pytest.raises(ConnectionError):
             client.set('/secret', bytes(LIMIT))
         client = client.renewed(server).authenticate()
     hidden = 'a client was disconnected because its request is too large: setData, '
     shown = r'client /127\S+ \(session .* setData /secret, '
-    wait_for_loop(server, hidden)
+    wait_for_loop(server, shown)
     assert re.search(shown, health(server, '--auth', tmp_path / 'auth'))
     assert re.search(shown, health(server, ZKSERVER_AUTH=SUPER_AUTH.decode()))
-    assert hidden in health(server, ZKSERVER_AUTH='super:wrong')
+    assert (hidden in health(server, ZKSERVER_AUTH='super:wrong')) != has_users  # there it needs a permit anyway
 
 
-def test_a_loop_shows_no_more_than_top(ours, tmp_path):
-    ensemble = steps.patient([ours] * 3, cfg={'jute.maxbuffer': LIMIT, 'maintenance.trustLocal': 'false'})
+def test_only_the_superuser_sees_the_client_of_a_loop(ours, tmp_path):
+    ensemble = steps.patient([ours] * 3, cfg={'jute.maxbuffer': LIMIT})
     leader, follower = web.with_admin(ensemble[3]), ensemble[1]
     ensemble.start(leader=3)
     (tmp_path / 'auth').write_bytes(SUPER_AUTH)
@@ -308,7 +306,6 @@ def test_a_loop_shows_no_more_than_top(ours, tmp_path):
     wait_for_loop(leader, named + cause + with_path)
     wait_for(lambda: any(re.search('a client' + cause + without_path, problem['title'])
                          for problem in web.ask(leader, '/api/v1/overview').json['problems']), 'the console')
-    for path, subject in ('/app', named), ('/', 'a client'):
-        admin.do(w.SET_ACL, w.set_acl(path, [(31, 'ip', '192.0.2.1')]))
-        wait_for_loop(leader, subject + cause + without_path)
+    (tmp_path / 'user').write_text('bob:pw')
+    wait_for_loop(leader, 'a client' + cause + without_path, '--auth', tmp_path / 'user')
     wait_for_loop(leader, named + cause + with_path, '--auth', tmp_path / 'auth')

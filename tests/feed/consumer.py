@@ -16,6 +16,7 @@ import sys
 
 from feed import changes
 from harness import wire as w
+from harness.server import SUPER_AUTH
 from harness.waiting import let_pass
 
 REFRESH_SECONDS = 1
@@ -42,6 +43,7 @@ def follow(port, path, zxid, out):
     try:
         with contextlib.closing(w.Conn(port, timeout=5)) as conn:
             conn.handshake(timeout=10000)
+            conn.send(w.request(w.AUTH_XID, w.AUTH, w.auth('digest', SUPER_AUTH)))
             conn.send(w.request(1, w.ADD_WATCH, w.path_int(path, 1)))
             for _ in range(random.randint(1, ANSWERS_MAX)):
                 answer = changes.ask(conn, path, zxid, random.choice((0, 1, 1000, 100000)))

@@ -60,7 +60,7 @@ def write(server, *values):
 
 def follow(server, zxid):
     """The number of changes after ZXID, or GONE."""
-    client, total, is_end = Client(server), 0, False
+    client, total, is_end = Client(server).authenticate(), 0, False
     while not is_end:
         zxid, is_end, found = changes.ask(client, '/a', zxid)
         if zxid < 0:
@@ -222,7 +222,7 @@ def test_consumers_that_take_turns_do_not_read_the_archive_again_and_again(ours,
     wait_for_file(archive, '*/log.1.gz')
     logs(server)[0].unlink()
     before, total = bytes_read(), 0
-    consumers = {Client(server): zxid for zxid in (2, 1002, 3002)}
+    consumers = {Client(server).authenticate(): zxid for zxid in (2, 1002, 3002)}
     while min(consumers.values()) < last:
         for client, zxid in consumers.items():
             consumers[client], _, found = changes.ask(client, '/a', zxid)

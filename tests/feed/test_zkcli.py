@@ -15,9 +15,12 @@ from harness.data_files import logs, snapshots, write_until, zxid_of
 from harness.processes import run, spawn, wait_for_exit
 from harness.server import Server
 from harness.waiting import let_pass, wait_for
+from incidents.stage import ask
 
 
-def test_the_program_in_the_documentation_follows_a_server(server, client):
+def test_the_program_in_the_documentation_follows_a_server(ours):
+    server = Server(ours, {'feed.enabled': 'true'}).start()
+    client = Client(server)
     space = {}
     page = Path(options.ROOT, 'docs/developing/client-protocol.md').read_text()
     exec(re.search(r'```python\n(.*?)```', page, re.S)[1], space)
@@ -68,7 +71,7 @@ def last_words(follower):
 
 
 def test_an_authenticated_consumer_resumes_after_an_outage_longer_than_its_session(ours, build, folder):
-    server = jaas.with_sasl(Server(ours, {'minSessionTimeout': '2000'})).start()
+    server = jaas.with_sasl(Server(ours, {'minSessionTimeout': '2000', 'superUser': jaas.BOB[0]})).start()
     password, output = Path(folder, 'password'), Path(folder, 'output')
     password.write_text(jaas.BOB[1])
     Client(server).create('/app', b'before')
@@ -186,13 +189,9 @@ def test_it_tells_that_a_java_server_cannot(java, cli):
     assert 'cannot tell past changes' in cli.refusal(Server(java).start(), 'history', '--json', '/')
 
 
-def test_it_tells_that_the_feed_is_off(ours, cli):
-    assert 'feed.enabled=false' in cli.refusal(Server(ours, {'feed.enabled': 'false'}).start(), 'history', '/')
-
-
-def test_a_restart_neither_closes_an_open_past_nor_opens_a_closed_one(ours, cli):
+def test_a_restart_neither_closes_an_open_past_nor_opens_a_closed_one(ours, build):
     def told(after):
-        change, = cli.json(server, 'watch', '--from', hex(after), '-n', '1', '/app')
+        change = ask(build, server, 'watch', '--from', hex(after), '-n', '1', '/app', login='eve:any')
         return change['path'], change.get('data'), change.get('withheld', False)
 
     def write_and_delete(acl):
@@ -205,7 +204,7 @@ def test_a_restart_neither_closes_an_open_past_nor_opens_a_closed_one(ours, cli)
         client.delete('/app')
         return created
 
-    server = Server(ours, {'snapCount': '10', 'autopurge.purgeInterval': '0'}).start()
+    server = Server(ours, {'snapCount': '10', 'autopurge.purgeInterval': '0', 'feed.enabled': 'true'}).start()
     after = write_and_delete(w.OPEN_ACL)
     write_a_snapshot(server)
     server.cfg['snapCount'] = '1000'  # the next deletions must be replayed from the log

@@ -87,12 +87,13 @@ def test_text_names_clients_at_a_terminal_and_in_a_pipe_if_asked(build, server, 
         Terminal(*program, 'history', '/app', *folder).wait_for_output(named.partition(' ')[2])
 
 
-def test_only_an_administrator_is_told(build, server, client, folder):
-    client.authenticate(b'bob:secret').create('/app', b'x')
-    client.do(w.SET_ACL, w.set_acl('/', w.READ_ACL))
-    assert by_zkcli(build, server) == {'x': None}
-    done = run(build.cli, '-server', server.address, '-q', 'history', '--clients', '/app')
-    assert done.stdout.endswith('"x"\n') and 'administrator' in done.stderr
+def test_only_the_superuser_is_told(build, folder):
+    server = Server(build.server, {'feed.enabled': 'true'}).start()
+    Client(server).authenticate(b'bob:secret').create('/app', b'x')
+    Path(folder, 'auth').write_text('bob:secret')
+    assert by_zkcli(build, server, '--auth', folder + '/auth') == {'x': None}
+    done = run(build.cli, '-server', server.address, '-q', '--auth', folder + '/auth', 'history', '--clients', '/app')
+    assert done.stdout.endswith('"x"\n') and 'superuser' in done.stderr
     Path(folder, 'auth').write_bytes(SUPER_AUTH)
     assert by_zkcli(build, server, '--auth', folder + '/auth') == {'x': (HERE, 'digest:bob')}
 

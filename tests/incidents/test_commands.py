@@ -73,9 +73,9 @@ def test_kicks_and_their_audit_lines(build, folder):
     victim.create('/closed', acl=w.CREATOR_ACL)
     victim.create('/closed/mine', flags=w.EPHEMERAL)
     session = session_of(victim)
-    assert 'ACLs protect' in zkcli(build, server, 'kick', session, code=NOT_PERMITTED).stderr
+    assert 'only the superuser' in zkcli(build, server, 'kick', session, login='bob:pw', code=NOT_PERMITTED).stderr
 
-    assert rows(zkcli(build, server, 'kick', '--connection', session, login='bob:pw'))[0]['result'] == 'disconnected'
+    assert rows(zkcli(build, server, 'kick', '--connection', session))[0]['result'] == 'disconnected'
     assert_closed(victim)
     first = rows(zkcli(build, server, 'sessions', '--sort', 'ephemerals'))[0]
     assert (first['session'], first['address'], first['ephemerals']) == (session, '(none)', '2')
@@ -94,30 +94,23 @@ def test_kicks_and_their_audit_lines(build, folder):
         return [(event['operation'], event['user'].split(',')[-1], event['target'], event['result']) for event in events]
 
     wait_for_value(kicks, [
-        ('kickSession', '127.0.0.1', session, 'failure'), ('kickConnection', 'bob', session, 'invoked'),
+        ('kickSession', 'bob', session, 'failure'), ('kickConnection', '(owner)', session, 'invoked'),
         ('kickConnection', 'super', session, 'invoked'), ('kickSession', 'super', session, 'invoked'),
-        ('kickSession', '127.0.0.1', session, 'invoked')], 'the audit log', ignore=OSError)
+        ('kickSession', '(owner)', session, 'invoked')], 'the audit log', ignore=OSError)
 
 
-def test_no_path_is_shown_that_the_asker_may_not_list(build, server):
+def test_acls_hide_no_path_from_the_superuser(build, server):
     owner = Client(server).authenticate(b'bob:pw')
     owner.create('/app')
     owner.create('/app/vault', acl=w.CREATOR_ACL)
     owner.create('/app/vault/secret-name', b'x' * 100000)
     contend(owner, '/app/vault/secret-lock', 'lock-')
-    Client(server).authenticate().do(w.SET_ACL, w.set_acl('/', [(w.ALL, 'ip', '127.0.0.1')]))  # an administrator
-
-    for words in (['du'], ['du', '/app'], ['locks']):
-        assert 'secret' in zkcli(build, server, *words, login='bob:pw').stdout
-        assert 'secret' not in zkcli(build, server, *words).stdout + zkcli(build, server, *words, '--json').stdout
-    assert rows(zkcli(build, server, 'du'))[0]['mostly'] == '/app/vault'
-    assert zkcli(build, server, 'locks').stderr == 'warning: ACLs hide 1 znodes of locks\n'
-    for command in ('du', 'locks'):
-        zkcli(build, server, command, '/app/vault', code=NOT_PERMITTED)
+    for words in (['du'], ['du', '/app/vault'], ['locks']):
+        assert 'secret' in zkcli(build, server, *words).stdout
 
 
 @pytest.mark.parametrize('closed_by', ['login', 'ACL'])
-def test_a_closed_server_answers_only_an_administrator_even_on_its_machine(build, closed_by):
+def test_a_closed_server_responds_only_to_the_superuser_even_on_its_machine(build, closed_by):
     server = Server(build.server, {'enforce.auth.enabled': str(closed_by == 'login').lower(),
                                    'enforce.auth.schemes': 'digest'}).start()
     victim = Client(server).authenticate()
@@ -126,7 +119,7 @@ def test_a_closed_server_answers_only_an_administrator_even_on_its_machine(build
     commands = (['sessions'], ['du'], ['locks'], ['kick', session_of(victim)])
     for words in commands:
         done = zkcli(build, server, *words, login='bob:pw', code=NOT_PERMITTED)
-        assert (done.stdout, 'only an administrator' in done.stderr) == ('', True)
+        assert (done.stdout, 'only the superuser' in done.stderr) == ('', True)
     victim.ping()
     for words in commands:
         zkcli(build, server, *words, login=ROOT)

@@ -56,15 +56,13 @@ def test_a_member_that_is_suspended_is_named(build):
         assert reasons(ask(build, other, 'sessions')) == {silent.sid: 'has not answered within 5 s'}
 
 
-def test_a_closed_member_refuses_and_local_sessions_are_kicked(build):
+def test_all_members_respond_to_the_owner_of_one_and_local_sessions_are_kicked(build):
     ensemble = Ensemble([build.server] * 3, cfg={'localSessionsEnabled': 'true'})
     ensemble[3].cfg.update({'enforce.auth.enabled': 'true', 'enforce.auth.schemes': 'digest'})
     ensemble.start()
     victim, root = Client(ensemble[3]).authenticate(b'bob:pw'), SUPER_AUTH.decode()
     answer = ask(build, ensemble[1], 'sessions')
-    assert reasons(answer) == {3: 'refuses: it is closed, and answers only an administrator'}
-    assert session_of(victim) not in servers_by_session(answer)
-    assert 'unknown to all servers' in zkcli(build, ensemble[1], 'kick', session_of(victim), code=10).stderr
+    assert reasons(answer) == {} and session_of(victim) in servers_by_session(answer)
 
     assert rows(zkcli(build, ensemble[1], 'kick', '--connection', session_of(victim), login=root))[0]['server'] == '3'
     assert_closed(victim)

@@ -102,7 +102,7 @@ def test_a_leak_of_watches(stage):
     assert top['missing'] == []
 
 
-def test_hidden_names_and_secrets_are_in_no_table(stage):
+def test_protected_names_are_shown_and_secrets_are_not(stage):
     owner = stage.client(1, 'owner')
     owner.create('/closed', acl=w.CREATOR_ACL)
     owner.create('/closed/unlisted')
@@ -112,12 +112,10 @@ def test_hidden_names_and_secrets_are_in_no_table(stage):
             owner.error(w.SET_DATA, w.set_data('/closed/unlisted', b'', 77))
 
     words = ['--sort', 'errors', '-n', '100']
-    wait_until_first(stage, load, [*words, 'paths'], {'path': '/closed/*'})
+    wait_until_first(stage, load, [*words, 'paths'], {'path': '/closed/unlisted'})
     load()
     text = stage.cli('top', *words).stdout + stage.cli('top', '--json', *words).stdout
-    assert not re.search(r'unlisted|secret|owner:', text)
-    wait_for(lambda: load() or '/closed/unlisted' in stage.cli('top', *words, login='owner:secret').stdout,
-             'the owner to see the path')
+    assert not re.search(r'secret|owner:', text)
 
 
 def test_the_slowest_requests_of_all_servers_are_in_order(stage):

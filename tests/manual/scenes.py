@@ -152,7 +152,7 @@ def with_a_server(reader, box):
 def admin_port(reader, box):
     standalone(box, SUPERUSER, 'admin.snapshot.enabled=true', 'admin.restore.enabled=true')
     box.repeat('curl -f localhost:8080/readyz')
-    assert '"connections_shed"' in reader.type("curl -s -H 'Authorization: ip'")
+    assert '"connections_shed"' in reader.type('curl -s -H "Authorization: digest super:$(')
 
 
 @scene('archive.md')
@@ -217,6 +217,7 @@ def configuration(reader, box):
 def console(reader, box):
     standalone(box, 'admin.console.write=true')
     box.write('value', 'by the API')
+    assert len(reader.try_mention('zkserver password').strip()) == 32
     reader.read_on()
     assert value(box, 2181, '/a') == 'by the API'
 
@@ -351,6 +352,7 @@ def sasl(reader, box):
 def security(reader, box):
     standalone(box)
     box.write('password.txt', 'PASSWORD\n')
+    assert len(reader.try_mention('zkserver password').strip()) == 32
     assert SUPERUSER.endswith('=' + reader.type('zktool add-user').strip())
     box.run('zkcli -q get /app', code=14)
 

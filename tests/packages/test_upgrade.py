@@ -88,10 +88,6 @@ def test_an_upgrade_fails_while_a_member_is_down(machine):
 
 
 def test_the_first_instance_that_fails_to_start_is_the_last_one_stopped(machine):
-    """The servers trust no local connection, so the upgrade needs a permit."""
-    machine.run('for n in 1 2 3; do echo maintenance.trustLocal=false >>/etc/paddock/$n/zoo.cfg; done; '
-                'systemctl restart paddock@{1,2,3}')
-    wait_until_serving(machine)
     before = pids(machine)
     machine.write(DROP_INS + '/broken.conf', '[Service]\nExecStartPre=/bin/false\nRestart=no\n')
     output = machine.run('dpkg -i /var/cache/*.deb', code=1, seconds=SLOW).stdout

@@ -19,7 +19,7 @@ from harness.waiting import PATIENCE, wait_for
 
 pytestmark = pytest.mark.apart('the servers require a login or a certificate')
 
-LOGIN = {'enforce.auth.enabled': 'true', 'enforce.auth.schemes': 'digest', 'maintenance.trustLocal': 'false'}
+LOGIN = {'enforce.auth.enabled': 'true', 'enforce.auth.schemes': 'digest'}
 TLS_ONLY = {'clientPort': None, 'clientPortAddress': None, 'admin.enableServer': 'false'}
 MAGIC = b'\xa5PMT'
 
@@ -40,7 +40,8 @@ def test_a_required_login_does_not_apply(ours):
     server = Server(ours, LOGIN).start()
     assert 'is drained' in ask(server, 'drain', '--force', code=0)
     assert 'is drained' in ask(server, 'health', code=None)
-    assert 'serves only clients that log in' in run(*command_of(ours), 'undrain', server.address, merged=True, code=3).stdout
+    run(*command_of(ours), 'undrain', server.address)
+    assert 'is drained' not in ask(server, 'health', code=None)
     assert not list(Path(server.data_dir).rglob('*permit*'))
     server.stop()
     assert ' ERROR ' not in server.log()

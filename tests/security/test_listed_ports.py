@@ -112,7 +112,7 @@ def test_a_plaintext_port_on_loopback_exempts_only_local_callers_of_the_console(
     assert [web.ask(to, '/api/v1/znode?path=/').status for to in (server, remote)] == [200, 403]
 
 
-def test_a_plaintext_port_on_loopback_lets_no_remote_client_list_or_kick_sessions(ours, authority):
+def test_a_plaintext_port_on_loopback_lets_no_client_list_or_kick_sessions(ours, authority):
     network.enter_new()
     run('ip', 'address', 'add', '192.0.2.1/32', 'dev', 'lo')
     port = free_port()
@@ -120,7 +120,7 @@ def test_a_plaintext_port_on_loopback_lets_no_remote_client_list_or_kick_session
     local, remote = Client(server), Client(SimpleNamespace(host='192.0.2.1', port=port), authority.context())
     for kind in (SESSIONS, KICK):
         request = w.i32(kind) + w.boolean(False) + w.buf(b'')  # the permission is checked before the argument
-        assert remote.error(SURVEY, request) == w.NO_AUTH != local.error(SURVEY, request)
+        assert remote.error(SURVEY, request) == w.NO_AUTH == local.error(SURVEY, request)
 
 
 def test_a_secure_port_may_get_the_number_of_the_plain_one(ours, authority):

@@ -46,7 +46,7 @@ def serve(ours, authority):
         server = with_tls(web.with_admin(Server(ours, {
             'admin.console.write': 'true', 'admin.snapshot.enabled': 'true', 'admin.restore.enabled': 'true',
             'admin.rateLimiterIntervalInMS': '0', 'admin.portUnification': 'true', 'admin.needClientAuth': 'true',
-            '4lw.commands.whitelist': 'wchp,mntr,stat,cons,conf,envi', 'ssl.crl': 'true', 'maintenance.trustLocal': 'false',
+            '4lw.commands.whitelist': 'wchp,mntr,stat,cons,conf,envi', 'ssl.crl': 'true', 'feed.enabled': 'true',
             'keeper.extensions': 'true', 'ssl.trustStore.location': authority.path('with-list.pem'),
             'ssl.quorum.keyStore.location': authority.path('server.pem'),
             'ssl.quorum.trustStore.location': authority.path('both.pem'), **cfg})), authority)
@@ -106,12 +106,20 @@ def walk(server, column, member, strangers, acl=w.OPEN_ACL, owner=None, without=
     assert_table(column, member, strangers, without)
 
 
+def needs_superuser(row):
+    return row['ACL'] == 'the superuser'
+
+
 def assert_table(column, member, strangers, without=()):
-    rows = table()
+    rows, server = table(), member.server
+    password = run(server.kind, 'password', '127.0.0.1:%d' % server.secure_port).stdout.strip()
+    owner = Person(server, member.certificate, ('digest', 'super:' + password))
     for name in (name for name in WAYS if name not in without):
         for stranger in strangers:
-            assert_attempts(name, stranger, rows[name][column] == 'no')
-        assert_attempts(name, member, True)
+            assert_attempts(name, stranger, rows[name][column].partition(',')[0] == 'no')
+        assert_attempts(name, member, not needs_superuser(rows[name]))
+        if needs_superuser(rows[name]):
+            assert_attempts(name, owner, True)
 
 
 def certificate_holders(server):
@@ -236,10 +244,9 @@ class Setup(NamedTuple):
     plain: str  # public, unified (public, with TLS too), loopback or closed
     secure: str  # closed, or the value of ssl.clientAuth
     password: bool
-    trusts_local: bool  # the chart does not
 
     def __str__(self):
-        return '-'.join([self.plain, self.secure] + ['password'] * self.password + ['trusting'] * self.trusts_local)
+        return '-'.join([self.plain, self.secure] + ['password'] * self.password)
 
     def has_plain_port(self, is_local):
         return self.plain in ('public', 'unified') or (self.plain == 'loopback' and is_local)
@@ -252,19 +259,17 @@ class Setup(NamedTuple):
                 (row['certificate'] != 'no' and needs_certificate and not person.certificate) or
                 (row['login'] != 'no' and self.password and not person.login)):
             return False
-        if name.endswith('incidents'):
-            return person.login == SUPER or not (needs_certificate or self.password)
-        if name in ('planned work', 'shedding'):
-            return person.login == SUPER or (is_local and self.trusts_local)
+        if needs_superuser(row) or name == 'state':
+            return person.login == SUPER or (name == 'state' and is_local)
         return True
 
 
 SETUPS = [Setup(*each) for each in itertools.product(
-    ['public', 'unified', 'loopback', 'closed'], ['closed', 'need', 'want', 'none'], [False, True], [False, True])
+    ['public', 'unified', 'loopback', 'closed'], ['closed', 'need', 'want', 'none'], [False, True])
     if each[:2] != ('closed', 'closed') and (each[0] != 'unified' or each[1] == 'closed')]
-USUAL = [Setup('public', 'closed', False, True),  # `join` without TLS
-         Setup('loopback', 'need', False, False),  # the chart with TLS
-         Setup('loopback', 'none', True, True)]  # production.md
+USUAL = [Setup('public', 'closed', False),  # `join` without TLS
+         Setup('loopback', 'need', False),  # the chart with TLS
+         Setup('loopback', 'none', True)]  # production.md
 
 
 @pytest.fixture
@@ -292,8 +297,7 @@ def test_the_table_holds_for_each_combination_of_ports(two_hosts, serve, ours, f
     """The admin port is public, which is the worst case. No Person proves that it administers the machine."""
     Path(folder, 'users').write_text(digest(APP[1]))
     server = serve({
-        'admin.serverAddress': '0.0.0.0', 'admin.console.enabled': 'true',
-        'secureClientPortAddress': None, 'maintenance.trustLocal': str(setup.trusts_local).lower(),
+        'admin.serverAddress': '0.0.0.0', 'admin.console.enabled': 'true', 'secureClientPortAddress': None,
         'metricsProvider.className': 'org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider',
         'clientPortAddress': '127.0.0.1' if setup.plain == 'loopback' else None,
         **{'closed': {'clientPort': None}, 'unified': {'client.portUnification': 'true'}}.get(setup.plain, {}),

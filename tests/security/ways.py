@@ -146,6 +146,10 @@ def backup(person):
 def planned_work(person):
     undrain = struct.pack('>iqqq', 3, -1, -1, 0)  # a unit test tries every order
     yield person.ask(MAINTENANCE, undrain, password=b'paddock-operator') is not None
+
+
+def state(person):
+    yield person.ask(MAINTENANCE, struct.pack('>iqqq', 0, -1, -1, 0), password=b'paddock-operator') is not None
     health = w.i32(8) + w.boolean(False) + w.buf(w.i32(0))
     yield person.ask(7005, health, password=b'paddock-operator') is not None
 
@@ -177,8 +181,6 @@ def monitoring_words(person):
 def console_reads(person):
     yield has(person.console('znode?path=' + NAME))
     yield has(person.console('children?path=/vault'))
-    if person.server.cfg.get('feed.enabled') != 'false':
-        yield has(person.console('history?subtree&path=/'))
     with web.begin(person.server, '/api/v1/live?path=/', headers=person.console_headers(), tls=person.tls) as stream:
         if stream.status != 200:
             yield False
@@ -189,6 +191,10 @@ def console_reads(person):
         while b'/last' not in seen:
             seen += stream.readline() or b'/last'
         yield has(seen)
+
+
+def console_past(person):
+    yield has(person.console('history?subtree&path=/'))
 
 
 def console_writes(person):
@@ -249,8 +255,9 @@ def monitoring(person):
 # `restore` comes last: it ends the connections.
 WAYS = {'reads': reads, 'writes': writes, 'watches': watches, 'feed': feed, 'backup': backup,
         'four-letter words': words, 'console, reads': console_reads, 'console, writes': console_writes,
-        'console, incidents': console_incidents, 'four-letter words for monitoring': monitoring_words,
+        'console, past': console_past, 'state': state, 'console, incidents': console_incidents,
+        'four-letter words for monitoring': monitoring_words,
         'console, sessions': console_sessions, 'commands that list': commands, 'monitoring': monitoring,
         'incidents': incidents,
         'planned work': planned_work, 'shedding': shed, 'snapshot': snapshot, 'restore': restore}
-CLIENT_WAYS = ('incidents', 'reads', 'writes', 'watches', 'feed', 'backup', 'planned work')
+CLIENT_WAYS = ('incidents', 'reads', 'writes', 'watches', 'feed', 'backup', 'planned work', 'state')

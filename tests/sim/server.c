@@ -330,6 +330,8 @@ static sim_conn_t *client_of(sim_server_t *server, uint64_t client)
     return server->slots[slot];
 }
 
+#define SUPERUSER "CN=super"
+
 static void open_client(sim_t *sim, sim_server_t *server, sim_conn_t *conn)
 {
     zk_event_t event = {.type = ZK_EVENT_CLIENT_OPENED,
@@ -348,6 +350,11 @@ static void open_client(sim_t *sim, sim_server_t *server, sim_conn_t *conn)
     server->slots[slot] = conn;
     event.client_opened.client = (uint64_t)++server->generations[slot] << 32 | slot;
     sim_server_step(sim, server, &event);
+    if (sim->config.surveys) { /* only the superuser may ask */
+        event = (zk_event_t){.type = ZK_EVENT_CLIENT_PROVED,
+                             .client_proved = {event.client_opened.client, zk_str("x509"), zk_str(SUPERUSER), false}};
+        sim_server_step(sim, server, &event);
+    }
 }
 
 static void client_gone(sim_t *sim, sim_server_t *server, sim_conn_t *conn)
@@ -611,6 +618,8 @@ static void make_options(sim_t *sim, sim_server_t *server, zk_replica_options_t 
     options->extended_types_enabled = true;
     options->has_keeper_extensions = sim_keeper_has_key(sim, server->sid);
     options->digest_enabled = true;
+    options->auth.x509_enabled = true;
+    options->auth.x509_super = SUPERUSER;
     options->outstanding_max = 1000;
     options->limits.disk_bytes = sim->config.disk_bytes;
     options->limits.write_bytes = sim->config.write_bytes;

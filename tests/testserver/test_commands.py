@@ -193,7 +193,7 @@ def test_commands_need_no_login_and_no_certificate(build):
     (home / 'jaas.conf').write_text(jaas.DIGEST + together.QUORUM_LOGIN)
     settings = {**jaas.PROVIDER, **authority.settings(), **authority.settings(prefix='ssl.quorum.'), 'sslQuorum': 'true',
                 **{'quorum.auth.' + name: 'true' for name in ('enableSasl', 'learnerRequireSasl', 'serverRequireSasl')},
-                'secureClientPort': 0, 'sessionRequireClientSASLAuth': 'true', 'maintenance.trustLocal': 'false',
+                'secureClientPort': 0, 'sessionRequireClientSASLAuth': 'true',
                 'java.security.auth.login.config': home / 'jaas.conf', 'ioThreads': 2, 'audit.enable': 'true',
                 'archive.dir': home / 'archive', 'reconfigEnabled': 'true', 'forceSync': 'yes'}
     bed = Testbed(build, 3, *('%s=%s' % item for item in settings.items()))

@@ -101,9 +101,9 @@ def test_services_that_the_quorum_needs_keep_running_the_former_version(setups, 
 
 
 @pytest.mark.long
-def test_services_that_trust_nobody_or_do_not_answer_are_stopped_only_if_the_others_serve(setups, folder):
+def test_services_that_require_a_login_or_do_not_answer_are_stopped_only_if_the_others_serve(setups, folder):
     """An Administrator gets the result of `ok-to-stop` by a permit."""
-    ports = start_services(setups, folder, 'maintenance.trustLocal=false')
+    ports = start_services(setups, folder, 'enforce.auth.enabled=true\nenforce.auth.schemes=digest')
 
     def restart(seconds, code):
         return wine.run(setups.home / 'bin/zkserver.exe', 'restart-services', '--wait', seconds, merged=True, code=code,

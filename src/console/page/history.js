@@ -101,7 +101,7 @@ async function nameClients(rows) {
             h("b", {}, writer.identity ? [short(writer.identity, 60), " from "] : null, writer.address), " · "));
         return writers.includes(null) ? missing.map((one) => ` Clients of server ${one.server} may be unnamed: ${one.reason}.`).join("") : "";
     } catch (refusal) {
-        return refusal.status === 403 ? " Addresses and identities are shown to administrators." : "";
+        return refusal.status === 403 ? " Addresses and identities are shown to the superuser." : "";
     }
 }
 
@@ -167,7 +167,7 @@ export function open(main, path) {
         } catch (refusal) {
             if (current !== story) return;
             state.replaceChildren(h("span", { class: "error" }, sentence(refusal.message)));
-            actions.replaceChildren(...(refusal.status === 401 ? [h("button", { type: "button", class: "main", onclick: openLogin }, "Log in")] : []));
+            actions.replaceChildren(...([401, 403].includes(refusal.status) ? [h("button", { type: "button", class: "main", onclick: openLogin }, "Log in")] : []));
         }
     }
 

@@ -20,10 +20,9 @@ function lockPart(lock, isAlone, reload) {
         left > 0 || readers > 0 ? h("p", { class: "empty" }, "and ", [readers > 0 && "more holders", left > 0 && `${number(left)} more waiting`].filter(Boolean).join(", ")) : null);
 }
 
-function draw({ locks, total, hidden }, path, reload) {
+function draw({ locks, total }, path, reload) {
     return [h("p", { role: "status" }, total === 0 ? "Nobody holds a lock here" : plural(total, "lock"),
-        total > locks.length ? `; the ${locks.length} with the longest wait are shown.` : ".",
-        hidden > 0 ? ` ACLs hide ${plural(hidden, "contender")} from you.` : null),
+        total > locks.length ? `; the ${locks.length} with the longest wait are shown.` : "."),
     locks.map((lock) => lockPart(lock, lock.path === path, reload))];
 }
 

@@ -24,7 +24,7 @@ export function shown(element, ask, draw, everyMs = 0) {
             const answer = await ask();
             if (mine === turn) fill(element, [answer, api.mayWrite()], () => [missingNote(answer.missing), draw(answer)]);
         } catch (refusal) {
-            const needsLogin = refusal.status === 401 || (refusal.status === 403 && !api.me.login);
+            const needsLogin = [401, 403].includes(refusal.status);
             isFinal = refusal.status >= 400 && refusal.status < 500;
             if (mine === turn) fill(element, [refusal.message, needsLogin], () => [h("p", { class: "error", role: "alert" }, sentence(refusal.message)),
                 needsLogin ? h("button", { type: "button", class: "main", onclick: openLogin }, "Log in") : null]);

@@ -29,7 +29,7 @@ static void a_switch_that_is_almost_on_is_refused(void)
     config_refused("enforce.auth.enabled=true # since May", "line 3", "enforce.auth.enabled=true");
     config_refused("zookeeper.sessionRequireClientSASLAuth=true", "line 3", "no effect");
     config_refused("clientportAddress=127.0.0.1", "line 3", "clientPortAddress=ADDRESS");
-    config_refused("zookeeper.feed.enabled=false", "line 3", "feed.enabled=false");
+    config_refused("zookeeper.history.namesClients=false", "line 3", "history.namesClients=false");
     config_refused("ssl.server.truststore.location=a", "line 3", "ssl.server.trustStore.location=FILE");
     config_refused("sslquorum=true", "line 3", "sslQuorum=true");
     CU_ASSERT_EQUAL(load_with("-Dzookeeper.sslQuorum=true", ""), ZK_E_CONFIG);
@@ -47,7 +47,7 @@ static void a_protection_with_a_pasted_character_is_refused(void)
     config_refused("\xef\xbb\xbfssl.crl=true", "line 3", "U+FEFF");
     config_refused("\\u200bsslQuorum=true", "line 3", "U+200B");
     config_refused("\302\240clientPortAddress=127.0.0.1", "line 3", "U+00A0");
-    config_refused("\302\240maintenance.trustLocal=false", "line 3", "U+00A0");
+    config_refused("\302\240history.namesClients=false", "line 3", "U+00A0");
     config_refused("\302\240admin.console.enabled=false", "line 3", "U+00A0");
     config_refused("\302\240authProvider.1=x", "line 3", "U+00A0");
     config_accepted("\xc2\xa0# sslQuorum=true");
@@ -105,7 +105,7 @@ static void a_mistake_that_admits_nobody_causes_a_warning(void)
     CU_ASSERT_EQUAL(load_beside("A=-Dzookeeper.security.auth_to_local=DEFAULT", "\302\240skipACL=no"), APR_SUCCESS);
     config_refused("admin.console.enable=false", "line 3", "without the protection");
     config_refused("secureClientportAddress=127.0.0.1\nsecureClientPort=2", "line 3", "without the protection");
-    config_refused("\302\240 feed.enabled=false", "line 3", "U+00A0");
+    config_refused("\302\240 history.namesClients=false", "line 3", "U+00A0");
     CU_ASSERT_EQUAL(load_beside("A=\"-Dzookeeper.audit.enable=true -Dzookeeper.ssl.pinnedKeys=a\"", ""), APR_SUCCESS);
     CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "java.env' has no effect"), 2);
     CU_ASSERT_PTR_NOT_NULL(config->ignored_setting);

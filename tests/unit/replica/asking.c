@@ -160,6 +160,12 @@ int32_t client_auth(client_t *client, const char *scheme, const char *credential
         .err;
 }
 
+client_t *client_as_super(client_t *client)
+{
+    CU_ASSERT_EQUAL(client_auth(client, "super", "super:of-the-owner"), ZK_CODE_OK);
+    return client;
+}
+
 int32_t client_ping(client_t *client)
 {
     return client_answer(client, client_send(client, ZK_OP_PING, NULL, NULL)).err;

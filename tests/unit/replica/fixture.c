@@ -234,6 +234,7 @@ static void default_options(zk_replica_options_t *options)
     options->container_check_ms = 60000;
     options->container_max_per_minute = 10000;
     options->auth.digest_enabled = true;
+    options->auth.owner_password = zk_secret("of-the-owner");
     options->auth.digest_algorithm = "SHA1";
 }
 
@@ -543,6 +544,9 @@ client_t *client_open_from(zk_origin_t origin)
     event.client_opened.client = client->handle;
     event.client_opened.address = zk_str("127.0.0.1");
     step_and_sync(event);
+    if (origin == ZK_ORIGIN_PERMIT)
+        step_and_sync((zk_event_t){.type = ZK_EVENT_CLIENT_PROVED,
+                                   .client_proved = {.client = client->handle, .has_permit = true}});
     return client;
 }
 

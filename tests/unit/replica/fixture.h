@@ -132,6 +132,8 @@ int32_t client_exists(client_t *client, const char *path, bool watch, zk_stat_t 
 int32_t client_get(client_t *client, const char *path, bool watch, char *data, zk_stat_t *stat);
 int32_t client_children(client_t *client, const char *path, bool watch);
 int32_t client_add_watch(client_t *client, const char *path, int32_t mode);
+/* Authenticate as the superuser, with the password that the fixture gives to the owner of the data. */
+client_t *client_as_super(client_t *client);
 int32_t client_auth(client_t *client, const char *scheme, const char *credential);
 int32_t client_ping(client_t *client);
 /* The reply to XID, which must be the next frame that is not an event; fails the test otherwise. */

@@ -447,11 +447,12 @@ static void former_acls_are_bounded_and_tell_what_they_forget(void)
     zk_acl_table_destroy(table);
 }
 
-static void a_server_without_feed_does_not_know_the_request(void)
+static void without_the_feed_only_the_superuser_reads_the_past(void)
 {
     fixture_options()->has_no_feed = true;
     fixture_restart();
-    CU_ASSERT_EQUAL(follow(client_connect(), "/", 0), ZK_CODE_UNIMPLEMENTED);
+    CU_ASSERT_EQUAL(follow(client_connect(), "/", 0), ZK_CODE_NO_AUTH);
+    CU_ASSERT_EQUAL(follow(client_as_super(client_connect()), "/", 0), ZK_CODE_OK);
 }
 
 static const zk_test_t tests[] = {
@@ -481,8 +482,8 @@ static const zk_test_t tests[] = {
     {"what cannot be judged is said to be withheld", what_cannot_be_judged_is_said_to_be_withheld},
     {"former ACLs are bounded, and tell what they forget",
      former_acls_are_bounded_and_tell_what_they_forget},
-    {"a server without feed does not know the request",
-     a_server_without_feed_does_not_know_the_request},
+    {"without the feed, only the superuser reads the past",
+     without_the_feed_only_the_superuser_reads_the_past},
     {NULL, NULL}};
 
 ZK_TEST_SUITE(suite_changes, "replica/changes", tests, fixture_setup, fixture_teardown);

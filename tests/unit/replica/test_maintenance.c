@@ -3,24 +3,44 @@
 
 #include "base/log_settings.h"
 
-static void each_order_needs_the_rights_or_this_machine(void)
+static void only_the_superuser_changes_anything(void)
 {
-    for (int trusts = 0; trusts < 2; trusts++) {
+    for (int skips_acl = 0; skips_acl < 2; skips_acl++) {
         client_t *remote, *local;
 
-        fixture_options()->trusts_local = trusts;
+        fixture_options()->auth.skip_acl = skips_acl;
         fixture_options()->auth.super_digest = "super:lK75jTNcA+U9vtVEw5vB51mj/w4=";
         fixture_restart();
         remote = operator_connect(ZK_ORIGIN_REMOTE);
         local = operator_connect(ZK_ORIGIN_LOCAL);
-        for (int32_t order = -1; order <= ZK_ORDER_SET_LOG_LEVEL + 1; order++)
+        for (int32_t order = ZK_ORDER_PROBE; order <= ZK_ORDER_SET_LOG_LEVEL + 1; order++) {
+            bool only_reads = order == ZK_ORDER_STATUS || order == ZK_ORDER_GET_LOG_LEVEL;
+
             CU_ASSERT_EQUAL(operator_order(remote, order, 0, NULL), ZK_CODE_NO_AUTH);
+            CU_ASSERT_EQUAL(operator_order(local, order, 0, NULL), only_reads ? ZK_CODE_OK : ZK_CODE_NO_AUTH);
+        }
         CU_ASSERT_FALSE(zk_replica_is_drained(fixture_replica()));
-        CU_ASSERT_EQUAL(operator_order(local, ZK_ORDER_STATUS, 0, NULL), trusts ? ZK_CODE_OK : ZK_CODE_NO_AUTH);
         CU_ASSERT_EQUAL(client_auth(remote, "digest", "super:secret"), ZK_CODE_OK);
         CU_ASSERT_EQUAL(operator_order(remote, ZK_ORDER_DRAIN, 0, NULL), ZK_CODE_OK);
         CU_ASSERT_TRUE(zk_replica_is_drained(fixture_replica()));
     }
+}
+
+static void the_owner_needs_no_scheme_and_can_give_the_identity_up(void)
+{
+    client_t *client;
+
+    fixture_options()->auth.digest_enabled = false;
+    fixture_options()->auth.enforce_enabled = true;
+    fixture_options()->auth.enforce_schemes = "sasl";
+    fixture_restart();
+    CU_ASSERT_EQUAL(client_auth(operator_connect(ZK_ORIGIN_LOCAL), "super", "super:of-the-other"), ZK_CODE_AUTH_FAILED);
+    CU_ASSERT_EQUAL(client_auth(operator_connect(ZK_ORIGIN_LOCAL), "super", ""), ZK_CODE_AUTH_FAILED);
+    client = operator_connect(ZK_ORIGIN_REMOTE);
+    CU_ASSERT_EQUAL(client_auth(client, "digest", "super:of-the-owner"), ZK_CODE_OK);
+    CU_ASSERT_EQUAL(operator_order(client, ZK_ORDER_UNDRAIN, 0, NULL), ZK_CODE_OK);
+    CU_ASSERT_EQUAL(client_auth(client, "super", ""), ZK_CODE_OK);
+    CU_ASSERT_EQUAL(operator_order(client, ZK_ORDER_UNDRAIN, 0, NULL), ZK_CODE_SESSION_CLOSED_REQUIRE_SASL_AUTH);
 }
 
 static void the_log_level_needs_the_rights_or_a_permit_on_this_machine(void)
@@ -29,7 +49,6 @@ static void the_log_level_needs_the_rights_or_a_permit_on_this_machine(void)
     zk_maintenance_status_t status;
     client_t *remote, *local;
 
-    fixture_options()->trusts_local = true;
     fixture_options()->auth.super_digest = "super:lK75jTNcA+U9vtVEw5vB51mj/w4=";
     fixture_restart();
     remote = operator_connect(ZK_ORIGIN_REMOTE);
@@ -48,11 +67,11 @@ static void the_log_level_needs_the_rights_or_a_permit_on_this_machine(void)
 
 static void orders_and_refusals_are_audited(void)
 {
-    fixture_options()->trusts_local = fixture_options()->audited = true;
+    fixture_options()->audited = true;
     fixture_restart();
     operator_order(operator_connect(ZK_ORIGIN_LOCAL), ZK_ORDER_STATUS, 0, NULL);
     CU_ASSERT_STRING_EQUAL(fixture_take_audited(), "");
-    operator_order(operator_connect(ZK_ORIGIN_LOCAL), ZK_ORDER_LIMIT, 0, NULL);
+    operator_order(operator_connect(ZK_ORIGIN_PERMIT), ZK_ORDER_LIMIT, 0, NULL);
     CU_ASSERT_PTR_NOT_NULL(strstr(fixture_take_audited(), "operation=rebalance result=invoked"));
     operator_order(operator_connect(ZK_ORIGIN_REMOTE), ZK_ORDER_DRAIN, 0, NULL);
     CU_ASSERT_PTR_NOT_NULL(strstr(fixture_take_audited(), "operation=drain result=failure"));
@@ -63,9 +82,7 @@ static void an_operator_reaches_no_znodes_and_bad_orders_are_refused(void)
     zk_maintenance_status_t status;
     client_t *client;
 
-    fixture_options()->trusts_local = true;
-    fixture_restart();
-    client = operator_connect(ZK_ORIGIN_LOCAL);
+    client = operator_connect(ZK_ORIGIN_PERMIT);
     CU_ASSERT_EQUAL(client_create(client, "/a", "", 0), ZK_CODE_UNIMPLEMENTED);
     CU_ASSERT_EQUAL(client_children(client, "/", false), ZK_CODE_UNIMPLEMENTED);
     CU_ASSERT_EQUAL(client_answer(client, client_send_raw(client, ZK_OP_MAINTENANCE, "abc", 3)).err,
@@ -90,7 +107,8 @@ static void a_silent_operator_is_disconnected(void)
 }
 
 static const zk_test_t tests[] = {
-    {"each order needs the rights or this machine", each_order_needs_the_rights_or_this_machine},
+    {"only the superuser changes anything", only_the_superuser_changes_anything},
+    {"the owner needs no scheme, and can give the identity up", the_owner_needs_no_scheme_and_can_give_the_identity_up},
     {"the log level needs the rights, or a permit on this machine",
      the_log_level_needs_the_rights_or_a_permit_on_this_machine},
     {"orders and refusals are audited", orders_and_refusals_are_audited},

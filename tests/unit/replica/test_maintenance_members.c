@@ -5,7 +5,6 @@
 
 static void start(int member, uint32_t features)
 {
-    ensemble_options()->trusts_local = true;
     ensemble_options()->zab.features = features;
     ensemble_start(member);
 }
@@ -18,6 +17,9 @@ static ensemble_client_t *connect_operator(int member)
                         .client_opened = {client->handle, zk_str("127.0.0.1"), 0, ZK_ORIGIN_LOCAL}};
     zk_buffer_t frame = ZK_BUFFER_INIT;
 
+    ensemble_step(member, &event);
+    event = (zk_event_t){.type = ZK_EVENT_CLIENT_PROVED,
+                         .client_proved = {.client = client->handle, .has_permit = true}};
     ensemble_step(member, &event);
     zk_record_encode(&zk_record_connect_request, &request, &frame);
     event = (zk_event_t){.type = ZK_EVENT_CLIENT_FRAME, .client_frame.client = client->handle};

@@ -7,9 +7,8 @@ static client_t *boss, *clients[COUNT];
 
 static void begin(void)
 {
-    fixture_options()->trusts_local = true;
     fixture_restart();
-    boss = operator_connect(ZK_ORIGIN_LOCAL);
+    boss = operator_connect(ZK_ORIGIN_PERMIT);
     for (int i = 0; i < COUNT; i++)
         clients[i] = client_connect();
 }

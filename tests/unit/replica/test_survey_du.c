@@ -71,7 +71,7 @@ static client_t *with_small_steps(const char *stem, int count)
     fixture_options()->read_step_cost = 64;
     fixture_restart();
     fixture_check_every_step(false);
-    client = client_connect();
+    client = client_as_super(client_connect());
     client_create(client, "/a", "", 0);
     client_create(client, "/a/b", "", 0);
     for (int i = 0; i < count; i++)
@@ -81,7 +81,7 @@ static client_t *with_small_steps(const char *stem, int count)
 
 static void memory_is_that_of_the_tree(void)
 {
-    client_t *client = client_connect();
+    client_t *client = client_as_super(client_connect());
     zk_tree_t *tree = zk_replica_tree(fixture_replica());
     zk_du_answer_t before = {0}, after = {0};
     int64_t used = zk_tree_memory(tree).used_bytes;
@@ -105,7 +105,7 @@ static void memory_is_that_of_the_tree(void)
 
 static void du_goes_in_steps_between_which_the_tree_changes(void)
 {
-    client_t *writer = with_small_steps("/a/b/", 400), *asker = client_connect();
+    client_t *writer = with_small_steps("/a/b/", 400), *asker = client_as_super(client_connect());
     int32_t xid = post_du(asker, "/a", 10);
     zk_du_answer_t answer = {0};
 
@@ -129,7 +129,7 @@ static void du_goes_in_steps_between_which_the_tree_changes(void)
 
 static void a_scan_ends_with_its_client_and_with_the_server(void)
 {
-    client_t *writer = with_small_steps("/a/b/", 400), *asker = client_connect();
+    client_t *writer = with_small_steps("/a/b/", 400), *asker = client_as_super(client_connect());
 
     post_du(asker, "/", 10);
     fixture_event(ZK_EVENT_TICK);
@@ -141,7 +141,7 @@ static void a_scan_ends_with_its_client_and_with_the_server(void)
 
 static void locks_are_those_of_one_moment(void)
 {
-    client_t *writer = with_small_steps("/a/b/lock-", 200), *asker = client_connect();
+    client_t *writer = with_small_steps("/a/b/lock-", 200), *asker = client_as_super(client_connect());
     int32_t xid = post(asker, ZK_SURVEY_LOCKS, &zk_record_locks_question, &(zk_locks_question_t){zk_str("/")});
     zk_locks_answer_t answer = {0};
 
@@ -172,7 +172,7 @@ static void an_answer_that_is_too_long_is_refused(void)
 
 static void wrong_questions_are_refused(void)
 {
-    client_t *client = client_connect();
+    client_t *client = client_as_super(client_connect());
     const zk_session_number_t junk = {INT64_MAX};
 
     CU_ASSERT_EQUAL(take(client, client_send_raw(client, ZK_OP_SURVEY, "abc", 3), NULL, NULL),
@@ -193,7 +193,7 @@ static void wrong_questions_are_refused(void)
 
 static void a_kick_is_answered_when_the_session_has_ended(void)
 {
-    client_t *asker = client_connect(), *victim = client_connect();
+    client_t *asker = client_as_super(client_connect()), *victim = client_connect();
     zk_kick_answer_t answer = {false};
     int32_t xid;
 

@@ -14,6 +14,7 @@ static void begin(void)
     ensemble_begin(4, 1);
     ensemble_options()->zab.features = ZK_ZAB_FEATURE_SURVEY;
     ensemble_options()->hold_ms = 20000;
+    ensemble_options()->auth.owner_password = zk_secret("of-the-owner");
     arena = zk_arena_create();
 }
 
@@ -28,6 +29,17 @@ static void restart(int member)
     ensemble_stop(member);
     ensemble_start(member);
     CU_ASSERT_TRUE_FATAL(ensemble_settle(4));
+}
+
+static ensemble_client_t *connect_super(int member)
+{
+    const zk_auth_packet_t packet = {0, zk_str("super"), zk_str("super:of-the-owner")};
+    ensemble_client_t *client = ensemble_client_connect(member);
+
+    ensemble_client_post(client, ZK_OP_AUTH, &zk_record_auth_packet, &packet);
+    ensemble_move();
+    CU_ASSERT_EQUAL(ensemble_client_next(client).err, ZK_CODE_OK);
+    return client;
 }
 
 static void post(ensemble_client_t *client, int32_t kind, const zk_record_desc_t *desc, const void *question)
@@ -61,7 +73,7 @@ static zk_survey_part_vector_t take_parts(ensemble_client_t *client)
 /* The parts that a new client of MEMBER gets, long before any of them could be overdue. */
 static zk_survey_part_vector_t ask(int member)
 {
-    ensemble_client_t *client = ensemble_client_connect(member);
+    ensemble_client_t *client = connect_super(member);
 
     post_sessions(client);
     ensemble_run(ZK_SURVEY_WAIT_MS / 3);
@@ -128,15 +140,6 @@ static void no_question_goes_over_a_link_without_the_feature(void)
     CU_ASSERT_EQUAL(part_of(parts, ensemble_follower(1))->code, ZK_SURVEY_CUT_OFF);
 }
 
-static void a_closed_member_refuses_by_itself(void)
-{
-    ensemble_start_all();
-    ensemble_options()->certified = ZK_CERTIFIED_ALL;
-    restart(3);
-    CU_ASSERT_EQUAL(part_of(ask(0), 3)->code, ZK_CODE_NO_AUTH);
-    CU_ASSERT_EQUAL(part_of(ask(0), 1)->code, ZK_CODE_OK);
-}
-
 /* Answers are of a survey that does not exist. */
 static void lose_answers(uint8_t *packet, size_t size)
 {
@@ -150,7 +153,7 @@ static void silent_members_are_named_and_pings_answered_meanwhile(void)
     int32_t xid;
 
     ensemble_start_all();
-    client = ensemble_client_connect(ensemble_leader());
+    client = connect_super(ensemble_leader());
     ensemble_tamper(lose_answers);
     post_sessions(client);
     xid = ensemble_client_post_get(client, "/");
@@ -171,7 +174,7 @@ static void surveys_are_limited_and_end_with_their_clients(void)
     ensemble_start_all();
     ensemble_tamper(lose_answers);
     for (int i = 0; i <= ZK_SURVEYS_MAX; i++)
-        clients[i] = ensemble_client_connect(0);
+        clients[i] = connect_super(0);
     for (int i = 0; i <= ZK_SURVEYS_MAX; i++)
         post_sessions(clients[i]);
     ensemble_run(1000);
@@ -186,7 +189,6 @@ static void clients_without_rights_take_no_place(void)
 {
     ensemble_client_t *clients[ZK_SURVEYS_MAX + 1];
 
-    ensemble_options()->certified = ZK_CERTIFIED_ALL;
     ensemble_start_all();
     for (int i = 0; i <= ZK_SURVEYS_MAX; i++)
         clients[i] = ensemble_client_connect(0);
@@ -205,7 +207,7 @@ static void a_survey_is_made_again_after_an_election(void)
 
     ensemble_start_all();
     leader = ensemble_leader();
-    client = ensemble_client_connect(follower = ensemble_follower(0));
+    client = connect_super(follower = ensemble_follower(0));
     ensemble_tamper(lose_answers);
     post_sessions(client);
     ensemble_run(1000);
@@ -243,7 +245,7 @@ static void no_packet_is_longer_than_a_record(void)
     CU_ASSERT_TRUE(part_of(parts, 3)->answer.length > SMALL_PACKET_BYTES);
     CU_ASSERT_TRUE(largest_answer > 0 && largest_answer <= SMALL_PACKET_BYTES);
 
-    client = ensemble_client_connect(0);
+    client = connect_super(0);
     post(client, ZK_SURVEY_SESSIONS, &zk_record_sessions_question,
          &(zk_sessions_question_t){.limit = 200, .ids = {200, ids}});
     ensemble_run(3000);
@@ -254,7 +256,7 @@ static void any_member_ends_a_session_of_any_other(void)
 {
     ensemble_start_all();
     for (int i = 0; i < 16; i++) {
-        ensemble_client_t *asker = ensemble_client_connect(i / 4), *victim = ensemble_client_connect(i % 4);
+        ensemble_client_t *asker = connect_super(i / 4), *victim = ensemble_client_connect(i % 4);
         const zk_kick_question_t question = {ensemble_client_session(victim), true};
 
         CU_ASSERT_EQUAL(ensemble_client_create(victim, "/e", "", ZK_CREATE_EPHEMERAL).err, ZK_CODE_OK);
@@ -281,7 +283,7 @@ static void an_observer_ends_a_session_of_the_follower_that_it_follows(void)
     CU_ASSERT_TRUE_FATAL(master >= 0);
     victim = ensemble_client_renew(master, ensemble_client_connect(ensemble_leader()));
     CU_ASSERT_TRUE(ensemble_client_is_welcome(victim));
-    asker = ensemble_client_connect(3);
+    asker = connect_super(3);
     CU_ASSERT_EQUAL(ensemble_client_create(victim, "/e", "", ZK_CREATE_EPHEMERAL).err, ZK_CODE_OK);
     post(asker, ZK_SURVEY_KICK, &zk_record_kick_question, &(zk_kick_question_t){ensemble_client_session(victim), true});
     ensemble_run(2000);
@@ -293,7 +295,7 @@ static void a_client_may_kick_itself(void)
 {
     ensemble_start_all();
     for (int i = 0; i < 8; i++) {
-        ensemble_client_t *client = ensemble_client_connect(i / 2);
+        ensemble_client_t *client = connect_super(i / 2);
 
         post(client, ZK_SURVEY_KICK, &zk_record_kick_question,
              &(zk_kick_question_t){ensemble_client_session(client), i % 2 == 0});
@@ -307,7 +309,6 @@ static const zk_test_t tests[] = {
     {"each member answers through each", each_member_answers_through_each},
     {"a member that is down is named and not awaited", a_member_that_is_down_is_named_and_not_awaited},
     {"no question goes over a link without the feature", no_question_goes_over_a_link_without_the_feature},
-    {"a closed member refuses by itself", a_closed_member_refuses_by_itself},
     {"silent members are named and pings answered meanwhile", silent_members_are_named_and_pings_answered_meanwhile},
     {"surveys are limited and end with their clients", surveys_are_limited_and_end_with_their_clients},
     {"clients without rights take no place", clients_without_rights_take_no_place},

@@ -49,7 +49,6 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 dataDir=/data
 clientPort=2181
 quorumListenOnAllIPs=true
-maintenance.trustLocal=false
 metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider
 metricsProvider.httpPort=7000
 {{- with .Values.tls }}
@@ -69,7 +68,7 @@ portUnification={{ ne .servers "require" }}
 {{- end }}
 {{- end }}
 {{- $own := list
-  "dataDir" "dataLogDir" "(secureC|c)lientPort(Address)?" "quorumListenOnAllIPs" "maintenance\\.trustLocal"
+  "dataDir" "dataLogDir" "(secureC|c)lientPort(Address)?" "quorumListenOnAllIPs"
   "metricsProvider\\.(className|httpHost|https?Port)" "ssl\\.(quorum\\.)?(key|trust)Store\\..*" "sslQuorum"
   "portUnification" "(server|group|weight)\\..*" "peerType" "dynamicConfigFile" "reconfigEnabled" "standaloneEnabled"
   "db\\.autocreate" "DigestAuthenticationProvider\\..*" }}

@@ -1,6 +1,7 @@
 /* feed.h -- follows the changes of znodes: each one once and in order, from any zxid.
  *
- * A Paddock extension; ZooKeeper servers return ZUNIMPLEMENTED.  For threaded handles:
+ * A Paddock extension; ZooKeeper servers return ZUNIMPLEMENTED.  Unless the server has feed.enabled=true, it returns
+ * ZNOAUTH to all but the superuser.  For threaded handles:
  *
  *     paddock_feed_t *feed = paddock_feed_open(zh, "/app", last_zxid);
  *     paddock_change_t change;

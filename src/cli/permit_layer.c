@@ -1,16 +1,13 @@
-/* permit_layer.c -- opens connections to a local server as an administrator of its machine.
+/* permit_layer.c -- opens connections to a local server as an owner of its data.
  *
  * Each connection has its own permit, whose file exists only until the server has responded. */
-#include "zkserver/permit_layer.h"
+#include "cli/permit_layer.h"
 
 #include <apr_file_io.h>
-#include <apr_portable.h>
 
 #include "base/bytes.h"
 #include "base/plat.h"
 #include "base/plat_in_use.h"
-#include "server/permit.h"
-#include "transport/permit.h"
 #include "transport/socket.h"
 
 typedef struct permit_attempt {
@@ -42,18 +39,6 @@ static void close_attempt(zk_stream_t *stream)
     stream->state = NULL;
 }
 
-/* APR does not know the port after a non-blocking connect on every system. */
-static uint16_t local_port(apr_socket_t *socket)
-{
-    apr_sockaddr_t address = {0};
-    socklen_t size = sizeof(address.sa);
-    apr_os_sock_t os_socket;
-
-    apr_os_sock_get(&os_socket, socket);
-    (void)getsockname(os_socket, (struct sockaddr *)&address.sa, &size);
-    return ntohs(address.sa.sin.sin_port); /* at the same offset for IPv6 */
-}
-
 static apr_status_t send_permit(zk_stream_t *stream, permit_attempt_t *attempt)
 {
     zk_permit_layer_t *layer = attempt->layer;
@@ -67,9 +52,9 @@ static apr_status_t send_permit(zk_stream_t *stream, permit_attempt_t *attempt)
     layer->denial.text[0] = '\0';
     zk_put_u32(permit, ZK_PERMIT_MAGIC);
     if (plat_random_bytes(token, ZK_PERMIT_TOKEN_BYTES) == APR_SUCCESS)
-        path = zk_permit_path(layer->data_dir, token, local_port(stream->socket), attempt->pool);
+        path = zk_permit_path(layer->data_dir, layer->kind, token, stream->socket, false, attempt->pool);
     if (path == NULL)
-        return zk_note(&layer->denial, ZK_E_UNSUPPORTED, "this system has no random numbers or no SHA-256");
+        return zk_note(&layer->denial, ZK_E_UNSUPPORTED, "the connection was lost, or this system has no SHA-256");
     rv = apr_file_open(&file, path, APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_EXCL,
                        APR_FPROT_UREAD | APR_FPROT_UWRITE, attempt->pool);
     if (rv != APR_SUCCESS)
@@ -127,11 +112,12 @@ static apr_status_t end(zk_stream_t *stream)
     return APR_SUCCESS;
 }
 
-zk_permit_layer_t *zk_permit_layer_create(const char *data_dir, apr_pool_t *pool)
+zk_permit_layer_t *zk_permit_layer_create(const char *data_dir, zk_permit_kind_t kind, apr_pool_t *pool)
 {
     zk_permit_layer_t *layer = apr_pcalloc(pool, sizeof(*layer));
 
     layer->functions = (zk_layer_t){begin, handshake, receive, send_bytes, end, close_attempt, NULL, NULL, NULL};
     layer->data_dir = data_dir;
+    layer->kind = kind;
     return layer;
 }
