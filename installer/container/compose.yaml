@@ -17,7 +17,6 @@ x-server: &server
 x-variables: &variables
   # Without client ports: Curator clients on the host would switch to hostnames that only the containers can resolve.
   ZOO_SERVERS: server.1=zoo1:2888:3888 server.2=zoo2:2888:3888 server.3=zoo3:2888:3888
-  ZOO_AUTOPURGE_PURGEINTERVAL: "1"
 
 services:
   zoo1:
