@@ -224,6 +224,28 @@ static void log_id_mismatch(const zk_config_t *config, apr_pool_t *pool)
         zk_error("%s. " ZK_OWN_ID_HELP, mismatch);
 }
 
+/* ZooKeeper's scripts start the next server without waiting for the previous one, which may still be shutting down.
+ * Returns APR_EINTR if this process is asked to stop meanwhile. */
+static apr_status_t create_when_unlocked(zk_server_t **server, const zk_config_t *config, int *code, apr_pool_t *pool,
+                                         zk_note_t *note)
+{
+    enum { PAUSE_MS = 200 };
+    int64_t end_ms = plat_monotonic_ms() + (ZK_STOP_TIMEOUT_S + 1) * 1000;
+    apr_status_t rv = zk_server_create(server, config, code, pool, note);
+
+    if (rv == ZK_E_LOCKED)
+        zk_warn("Waiting up to %d s for a shutdown: %s", ZK_STOP_TIMEOUT_S, note->text);
+    while (rv == ZK_E_LOCKED && plat_monotonic_ms() < end_ms) {
+        if (!zk_stop_signal_pause(PAUSE_MS))
+            return APR_EINTR;
+        apr_pool_clear(pool);
+        if (!zk_instance_holds_lock(config->data_dir_absolute, pool) &&
+            (config->data_log_dir_absolute == NULL || !zk_instance_holds_lock(config->data_log_dir_absolute, pool)))
+            rv = zk_server_create(server, config, code, pool, note);
+    }
+    return rv == ZK_E_LOCKED ? zk_server_create(server, config, code, pool, note) : rv;
+}
+
 static int serve(const zk_config_t *config, bool pid_file_needed, apr_pool_t *pool)
 {
     zk_note_t note = {""};
@@ -247,7 +269,9 @@ static int serve(const zk_config_t *config, bool pid_file_needed, apr_pool_t *po
     if (zk_as_service_log() == NULL) /* a service has been given its rights, and may not change them */
         zk_protect_start(config, NULL, NULL, NULL, pool);
     apr_pool_create_ex(&server_pool, pool, zk_pool_abort, NULL);
-    rv = zk_server_create(&server, config, &code, server_pool, &note);
+    rv = create_when_unlocked(&server, config, &code, server_pool, &note);
+    if (rv == APR_EINTR)
+        return ZK_EXIT_OK;
     if (rv != APR_SUCCESS) {
         log_id_mismatch(config, pool);
         return give_up(code, rv, &note);

@@ -30,9 +30,10 @@
 #include "zkserver/pid_file.h"
 #include "zkserver/protect.h"
 #include "zkserver/service.h"
+#include "zkserver/stop_signal.h"
 
 enum {
-    START_MS_MAX = 30000, /* after this it is still loading, which is printed */
+    START_MS_MAX = (ZK_STOP_TIMEOUT_S + 20) * 1000, /* after this it has its lock and is still loading */
     STOP_MS_MAX = 60000,
     LINGER_MS = 3000, /* of a process that has left its data directory, before it counts as stopped */
     POLL_MS = 20,
@@ -270,6 +271,10 @@ static int spawn(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_i
     if (zk_log_file_rotate(instance->output_file, ZK_LOG_FILE_BYTES_MAX, ZK_LOG_FILES_KEPT,
                            verbs->pool, &note) != APR_SUCCESS)
         fprintf(verbs->err, "(%s)\n", note.text);
+    if (zk_instance_owner(instance) != 0)
+        fprintf(verbs->err, "(waiting up to %d s for process %" PRId64 " to release the data directory)\n",
+                ZK_STOP_TIMEOUT_S, zk_instance_owner(instance));
+    fflush(verbs->err);
     from = size_of(instance->output_file, verbs->pool);
     rv = spawn_without_secrets(&pid, zk_verb_command(verbs, words, instance), instance->output_file,
                                verbs->pool);

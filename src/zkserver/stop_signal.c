@@ -9,10 +9,7 @@
 #include "base/plat.h"
 #include "base/plat_exit.h"
 
-enum {
-    POLL_MS = 100,
-    STOP_TIMEOUT_S = 40 /* longer than all timeouts of an orderly shutdown together */
-};
+enum { POLL_MS = 100 };
 
 /* A signal may come after all pools are destroyed. */
 static zk_stopper_t stopper = ZK_STOPPER_INIT;
@@ -40,14 +37,14 @@ static void log_timeout(void *baton)
 {
     (void)baton;
     zk_log_name_thread("shutdown");
-    zk_error("The shutdown did not finish within %d s, possibly because a disk hangs: exiting", STOP_TIMEOUT_S);
+    zk_error("The shutdown did not finish within %d s, possibly because a disk hangs: exiting", ZK_STOP_TIMEOUT_S);
 }
 
 /* Exiting at any point is safe, because every acknowledged write is in the transaction log. */
 static void exit_after_timeout(void *baton)
 {
     (void)baton;
-    sleep_seconds(STOP_TIMEOUT_S);
+    sleep_seconds(ZK_STOP_TIMEOUT_S);
     run_detached(log_timeout); /* the log file may be on the disk that hangs */
     sleep_seconds(1);
     plat_exit_now(ZK_EXIT_UNEXPECTED);

@@ -4,10 +4,13 @@
 
 #include "server/stop_request.h"
 
+/* Longer than all timeouts of an orderly shutdown together. */
+enum { ZK_STOP_TIMEOUT_S = 40 };
+
 /* From now on a signal to stop does not end the process.  May be called again. */
 void zk_stop_signal_listen(void);
 
-/* From now on, terminate the process if it is still running 40 seconds after a stop request. */
+/* From now on, terminate the process if it is still running ZK_STOP_TIMEOUT_S after a stop request. */
 void zk_stop_signal_enable_timeout(void);
 
 /* What passes the request on to a server. */
