@@ -108,8 +108,10 @@ int zk_service_find(zk_verbs_t *verbs, zk_verb_arguments_t *words, const zk_inst
         words->service = zk_service_of(file, verbs->pool);
     if (words->service == NULL && !needed)
         return ZK_VERB_OK;
-    if (words->service == NULL)
-        words->service = ZK_SERVICE_DEFAULT_NAME;
+    if (words->service == NULL) {
+        zk_note(&note, APR_SUCCESS, "No service of this installation runs %s. Name a service with -n.", file);
+        return zk_service_refused(verbs, APR_EGENERAL, &note);
+    }
     rv = plat_service_query(&state, NULL, words->service, &note);
     if (rv != APR_SUCCESS)
         return zk_service_refused(verbs, rv, &note);

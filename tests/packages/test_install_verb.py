@@ -65,6 +65,8 @@ def test_the_verbs_act_on_the_unit_and_uninstall_keeps_the_data(machine):
     machine.run(f'{SERVER} restart')
     assert machine.shows('MainPID') not in (pid, '0')
     assert 'from-the-start' in cli(machine, 'get /kept')
+    for words in 'uninstall blue', 'config /srv/other.cfg':
+        assert 'No service of this installation runs' in machine.says(f'{SERVER} {words}', code=1)
     assert 'only root' in machine.says(f'runuser -u zk -- {SERVER} uninstall', code=1)
     assert 'the data in /srv/data' in machine.says(f'{SERVER} uninstall')
     machine.run('pgrep zkserver', code=1)
