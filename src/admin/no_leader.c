@@ -1,6 +1,6 @@
-/* no_leader.c -- adds to the response to `srvr` why a member has no leader.
+/* no_leader.c -- adds to the response to `srvrports` why a member has no leader.
  *
- * A member that only waits for votes adds nothing, so its response is that of ZooKeeper.  Anyone may send `srvr`, so
+ * A member that only waits for votes adds nothing, so its response is that of ZooKeeper.  Anyone may ask, so
  * the reasons contain no paths or addresses. */
 #include "admin/no_leader.h"
 

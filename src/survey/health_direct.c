@@ -133,6 +133,7 @@ static const char **ask_again(const zk_ask_t *asks, const bool *is_wanted, int c
 typedef struct responder {
     const char *id, *servers; /* NULL: unknown */
     bool accepts_probes;
+    const char *srvr; /* with the reasons of a server that has no leader */
 } responder_t;
 
 /* Identify the servers that have responded to the COUNT ASKS.  One that does not serve has shown no version. */
@@ -147,6 +148,7 @@ static const responder_t *identify(const zk_ask_t *asks, int count, const zk_hea
                                                   strstr(asks[i].answer, "not currently serving") != NULL);
     responses = ask_again(asks, is_wanted, count, ZK_CLIENT_PORTS_QUESTION, access->timeout_ms, pool);
     for (int i = 0; i < count; i++) {
+        responders[i].srvr = *responses[i] != '\0' ? responses[i] : asks[i].answer;
         responders[i].id = zk_ask_line(responses[i], ZK_HEALTH_ID_KEY, pool);
         responders[i].accepts_probes = responders[i].id != NULL || strstr(responses[i], ZK_HEALTH_SUPPORT_LINE) != NULL;
         is_wanted[i] = asks[i].answer != NULL && (access->reads_lists || responders[i].id == NULL);
@@ -194,7 +196,7 @@ static void query_ports(zk_health_t *health, const zk_health_access_t *access, b
         if (asks[i].answer == NULL || !check_responder(health, item, &asks[i], responders[i].id,
                                                        is_port_guessed(health, item, access, is_secure)))
             continue;
-        zk_health_read_srvr(item, asks[i].answer, health->pool);
+        zk_health_read_srvr(item, responders[i].srvr, health->pool);
         item->host = asks[i].host;
         item->port = asks[i].port;
         item->has_other_id = false;

@@ -24,6 +24,7 @@
 #include "cli/permit_layer.h"
 #include "config/config.h"
 #include "config/ports_file.h"
+#include "membership/client_ports.h"
 #include "server/readiness.h"
 #include "server/status_file.h"
 #include "transport/resolver.h"
@@ -209,7 +210,7 @@ static apr_status_t connect_to(zk_stream_t *stream, const port_t *port, apr_pool
 }
 
 /* Send `srvr`; the whole reply in POOL, or NULL and NOTE. */
-static char *ask(const port_t *port, apr_pool_t *pool, zk_note_t *note)
+static char *ask_word(const port_t *port, const char *word, apr_pool_t *pool, zk_note_t *note)
 {
     char *reply = apr_palloc(pool, REPLY_BYTES_MAX + 1);
     zk_stream_t stream = {0};
@@ -218,7 +219,7 @@ static char *ask(const port_t *port, apr_pool_t *pool, zk_note_t *note)
 
     if (rv != APR_SUCCESS)
         return NULL;
-    rv = zk_stream_send_wait(&stream, "srvr", 4, step_ms(port));
+    rv = zk_stream_send_wait(&stream, word, strlen(word), step_ms(port));
     while (rv == APR_SUCCESS && got < REPLY_BYTES_MAX) {
         size_t size = REPLY_BYTES_MAX - got;
 
@@ -231,6 +232,20 @@ static char *ask(const port_t *port, apr_pool_t *pool, zk_note_t *note)
                               note);
     zk_stream_close(&stream);
     return got > 0 ? reply : NULL;
+}
+
+/* The response to `srvr`, with the reasons of a server that has no leader.  ZooKeeper may reset the second
+ * connection. */
+static char *ask(const port_t *port, apr_pool_t *pool, zk_note_t *note)
+{
+    char *reply = ask_word(port, "srvr", pool, note), *longer;
+    zk_note_t ignored;
+
+    if (reply == NULL ||
+        (strstr(reply, "not currently serving") == NULL && strstr(reply, ZK_HEALTH_REFUSAL_KEY) == NULL))
+        return reply;
+    longer = ask_word(port, ZK_CLIENT_PORTS_QUESTION, pool, &ignored);
+    return longer != NULL ? longer : reply;
 }
 
 /* Does a TLS server respond at PORT?  Needs no certificate: it rejects an empty ClientHello with an alert. */

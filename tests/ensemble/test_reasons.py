@@ -1,5 +1,6 @@
 """Tests that members without a leader give the reason, and that their first advice loses nothing."""
 
+import re
 import shutil
 from pathlib import Path
 
@@ -22,6 +23,7 @@ def assert_reason(member, text):
     output_with(member, 'status', text)
     health = output_with(member, 'health', text)
     assert not any(guess in health for guess in ('reach each other', 'hears ', 'Start the servers that are down'))
+    assert not re.search('leader|follower|standalone', member.word('srvr'))  # scripts search for a role
     return health
 
 
