@@ -33,12 +33,13 @@ typedef struct zk_health_sources {
     bool is_volume_hung; /* that of the snapshots and epochs */
     bool has_unmerged;   /* a leader has replaced standalone data, whose files are still there */
     bool has_other_log_dir; /* it started without its latest logs, and now writes into the directory that it found */
+    bool is_list_unsaved;   /* a restart would read an older server list */
 } zk_health_sources_t;
 
 /* The measurements from which this server's problems follow; -1: unknown, or not applicable. */
 typedef struct zk_health_readings {
     bool is_disk_hung, lacks_files, is_detached, is_log_lost, has_saved_again;
-    bool has_failed_reload, has_public_client_port, has_unmerged, has_other_log_dir;
+    bool has_failed_reload, has_public_client_port, has_unmerged, has_other_log_dir, is_list_unsaved;
     const char *unusable_file;    /* what is wrong with a certificate or JAAS file; NULL: nothing */
     zk_space_level_t disk_space_level;
     int64_t disk_free_bytes, disk_full_in_ms, fsync_ms;

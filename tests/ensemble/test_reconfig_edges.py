@@ -157,6 +157,20 @@ def test_servers_that_cannot_save_a_list_find_it_in_their_data(ours):
     assert 'a new server list cannot be saved' in ensemble[2].log_since(offset)
 
 
+def test_health_warns_of_a_list_that_is_not_saved(ours):
+    def health():
+        return run(ours, 'health', ensemble[1].address, code=None).stdout
+
+    ensemble = Reconfigurable([ours] * 3)
+    ensemble.start(leader=2).wait_for_list()
+    wait_until_saved(ensemble[1])
+    assert 'not saved' not in health()
+    Path(ensemble[1].config_path).unlink()
+    Path(ensemble[1].config_path, 'obstacle').mkdir(parents=True)  # a read-only mode would not stop root
+    ensemble.change(leaving=[3])
+    wait_for(lambda: 'warning: server 1: the server list is not saved' in health(), health)
+
+
 def test_a_wildcard_address_in_a_new_list_does_not_replace_the_host_in_the_files(without_3):
     leader, line = without_3.leader(), without_3.line(3)
     assert reconfigure(leader, w.reconfig(line.replace('127.0.0.1', '0.0.0.0', 1))) == w.OK
