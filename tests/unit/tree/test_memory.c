@@ -87,7 +87,25 @@ static void a_tree_may_be_destroyed_in_the_second_pass(void)
     CU_ASSERT_TRUE(zk_tree_needs_compaction(fixture_tree()));
 }
 
+static void an_empty_tree_has_room_below_a_lowered_limit(void)
+{
+    enum { MANY = 150000, LOWERED_BYTES = 2 << 20 };
+
+    for (int i = ZNODES; i < MANY; i++) {
+        fixture_create(path_of(i), "");
+        (void)fixture_events();
+    }
+    for (int i = 0; i < MANY; i++)
+        if (i >= ZNODES || i % KEPT_EVERY == 0)
+            fixture_delete(path_of(i));
+    zk_tree_limit_memory(fixture_tree(), LOWERED_BYTES);
+    for (int i = 0; i < 10 * STEPS_MAX && zk_tree_needs_compaction(fixture_tree()); i++)
+        zk_tree_compact(fixture_tree());
+    CU_ASSERT_TRUE(zk_tree_has_room(fixture_tree(), LOWERED_BYTES));
+}
+
 static const zk_test_t tests[] = {
+    {"an empty tree has room below a lowered limit", an_empty_tree_has_room_below_a_lowered_limit},
     {"gaps count toward the limit until they are compacted", gaps_count_toward_the_limit_until_they_are_compacted},
     {"znodes may change during a compaction", znodes_may_change_during_a_compaction},
     {"a tree may be destroyed in the second pass", a_tree_may_be_destroyed_in_the_second_pass},
