@@ -167,6 +167,25 @@ static void use_port(checker_t *checker, apr_array_header_t *used, const char *h
     *(used_port_t *)apr_array_push(used) = (used_port_t){host, port, what};
 }
 
+/* A server starts without a port for Prometheus that is taken, so these conflicts do not count as mistakes. */
+static void warn_of_metrics_ports(const checker_t *checker, const apr_array_header_t *required)
+{
+    apr_array_header_t *used = apr_array_copy(checker->pool, required);
+    checker_t uncounted = *checker;
+
+    for (int i = 0; i < checker->count; i++) {
+        const zk_config_t *config = checker->configs[i];
+        const char *what;
+
+        if (config == NULL || !zk_config_has_prometheus(config))
+            continue;
+        what = apr_pstrcat(checker->pool, "the optional metricsProvider port of ", checker->files[i], NULL);
+        use_port(&uncounted, used, config->metrics_host, zk_config_metrics_port(config), what);
+        if (config->metrics_https_port != zk_config_metrics_port(config))
+            use_port(&uncounted, used, config->metrics_host, config->metrics_https_port, what);
+    }
+}
+
 static void check_ports(checker_t *checker)
 {
     apr_array_header_t *used = apr_array_make(checker->pool, 16, sizeof(used_port_t));
@@ -200,6 +219,7 @@ static void check_ports(checker_t *checker)
                                   (apr_int64_t)member->sid));
         }
     }
+    warn_of_metrics_ports(checker, used);
 }
 
 /* ---- all files ---- */

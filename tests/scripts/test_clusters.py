@@ -249,6 +249,14 @@ def test_a_port_for_tls_that_two_servers_share_is_found(build, handwritten, fold
     assert_mistakes(handwritten, f'port {PORT + 100} is used twice: secureClientPort of ')
 
 
+def test_a_port_for_prometheus_that_two_servers_share_is_reported(home, handwritten):
+    for sid in (1, 2):
+        handwritten.change(sid, 'syncLimit=5', 'syncLimit=5\nmetricsProvider.className='
+                           'org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider')
+    report = home.server('pseudo-cluster', 'check', *map(handwritten.config, (1, 2, 3))).stdout
+    assert report.count('port 7000 is used twice') == 1
+
+
 def test_the_check_takes_single_files(home, handwritten):
     assert home.server('pseudo-cluster', 'check', *map(handwritten.config, (1, 2, 3))).stdout == NO_MISTAKES
 
