@@ -95,7 +95,8 @@ bool zk_lacking_explain(const zk_voters_t *voters, const bool *heard, const zk_l
     else if (ahead.used > 0)
         zk_buffer_printf(
             out, "%s. The best data of the other members ends at 0x%" PRIx64 ". If a volume is missing, or a mount "
-            "hides later logs, correct the mount and restart that member. Otherwise stop all members, and run "
+            "hides later logs, correct the mount and restart that member. If its dataLogDir was changed, undo that. "
+            "Otherwise stop all members, and run "
             "'zktool recover' with the data directories of all of them, because one may "
             "have the records that another has lost (see \"Restore after lost disks\" in the manual). Only to give up "
             "the later writes, empty version-2 of server %s (in dataDir and dataLogDir) and start it again",
