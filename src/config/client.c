@@ -10,6 +10,7 @@
 #include "base/value.h"
 #include "config/config.h"
 #include "config/java_options.h"
+#include "transport/family.h"
 
 #define SECURE "zookeeper.client.secure"
 #define SSL "zookeeper.ssl."
@@ -263,6 +264,10 @@ bool zk_client_config_check(const zk_client_config_t *config, bool *uses_tls,
 {
     const property_t *secure = find(config, SECURE);
 
+    /* Without either property, a command of zkserver keeps the families of its server. */
+    if (find(config, ZK_PREFER_IPV4_STACK) != NULL || find(config, ZK_PREFER_IPV6_ADDRESSES) != NULL)
+        zk_families_select(zk_client_config_is_true(config, ZK_PREFER_IPV4_STACK, false),
+                           zk_client_config_property(config, ZK_PREFER_IPV6_ADDRESSES));
     if (!check_switch(config, SECURE, pool, note) ||
         !check_switch(config, "zookeeper.sasl.client", pool, note))
         return false;

@@ -46,7 +46,8 @@ const char *zk_client_config_property(const zk_client_config_t *config, const ch
 bool zk_client_config_is_true(const zk_client_config_t *config, const char *name, bool standard);
 
 /* Set *USES_TLS if the properties ask for TLS; it may be set already.  False with a sentence in NOTE if they ask for a
- * protection that would not be applied; COMPLAINTS tells what else has no effect. */
+ * protection that would not be applied; COMPLAINTS tells what else has no effect.  Also selects the address families
+ * of the process. */
 bool zk_client_config_check(const zk_client_config_t *config, bool *uses_tls,
                             zk_buffer_t *complaints, apr_pool_t *pool, zk_note_t *note);
 

@@ -297,24 +297,6 @@ static apr_status_t apply_properties(zk_config_t *config, const char *name, zk_n
     return APR_SUCCESS;
 }
 
-/* Report NAME if it configures a part of Java that Paddock does not have.  Start scripts always name a logging
- * configuration, and their users cannot remove it, so that is not a warning. */
-static void report_java_property(zk_config_t *config, const char *name)
-{
-    if (strncmp(name, "jdk.tls.", 8) == 0 ||
-        (strncmp(name, "javax.net.ssl.", 14) == 0 && strncmp(name + 14, "trustStore", 10) != 0))
-        zk_config_say(config, ZK_LOG_WARN, "property '%s' is for Java's TLS and has no effect: use the keys ssl.*",
-                      name);
-    else if (strcmp(name, "java.security.properties") == 0)
-        zk_config_say(config, ZK_LOG_WARN, "-D%s has no effect; if that file restricts TLS, use the settings ssl.*",
-                      name);
-    else if (strcmp(name, "com.sun.management.jmxremote.port") == 0)
-        zk_config_say(config, ZK_LOG_WARN, "-D%s has no effect, because Paddock has no JMX", name);
-    else if (strncmp(name, "log4j.configuration", 19) == 0 || strcmp(name, "log4j2.configurationFile") == 0 ||
-             strcmp(name, "logback.configurationFile") == 0)
-        zk_config_say(config, ZK_LOG_INFO, "-D%s has no effect; use the settings log.level and log.format", name);
-}
-
 /* Report the property NAME of the command line or the environment if it looks like a setting, and is none. */
 static void say_about_property(zk_config_t *config, const char *name)
 {
@@ -336,7 +318,7 @@ static void say_about_property(zk_config_t *config, const char *name)
         zk_config_say(config, ZK_LOG_WARN, "-D%s has no effect; use -D" ZK_CONFIG_PROPERTY_PREFIX "%s", name,
                       effective != NULL ? effective : name);
     } else if (!has_prefix) {
-        report_java_property(config, name);
+        return; /* for java_properties.c */
     } else if ((kind == CONFIG_NAME_UNKNOWN || kind == CONFIG_NAME_KNOWN) && is_misspelled(bare, config->pool)) {
         zk_config_say(config, ZK_LOG_WARN, "unknown property '%s' has no effect; did you mean '%s%s'?", name,
                       ZK_CONFIG_PROPERTY_PREFIX, zk_config_name_like(bare, config->pool));
@@ -426,7 +408,9 @@ apr_status_t zk_config_finish(zk_config_t *config, const char *name, zk_note_t *
     if (rv == APR_SUCCESS)
         rv = zk_config_check_support(config, name, note);
     if (rv == APR_SUCCESS)
-        rv = zk_config_check_collisions(config, name, note);
+        rv = zk_config_check_own_ports(config, name, note);
+    if (rv == APR_SUCCESS)
+        rv = zk_config_check_java_properties(config, note);
     if (rv != APR_SUCCESS)
         return rv;
     zk_config_say_idle(config);

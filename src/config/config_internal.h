@@ -142,8 +142,8 @@ const zk_member_t *zk_config_own_member(const zk_config_t *config);
 /* ---- ports.c ---- */
 /* Would one port at hosts A and B collide, as far as their text tells?  NULL is every address. */
 bool zk_config_hosts_meet(const char *a, const char *b, apr_pool_t *pool);
-/* Refuse two ports of this server that collide, or warn if it runs all the same; needs all other checks first. */
-apr_status_t zk_config_check_collisions(zk_config_t *config, const char *name, zk_note_t *note);
+/* Refuse a port that this server cannot open, or warn if it runs all the same; needs all other checks first. */
+apr_status_t zk_config_check_own_ports(zk_config_t *config, const char *name, zk_note_t *note);
 
 /* ---- archive.c ---- */
 /* Check archive.dir, and compute archive_keep_ms and archive_max_age_ms. */
@@ -255,6 +255,15 @@ void zk_config_stamp_take(zk_config_stamp_t *stamp, const char *path, apr_pool_t
 void zk_config_say_idle(zk_config_t *config);
 /* Is KEY one without effect? */
 bool zk_config_is_idle(const char *key);
+
+/* ---- java_properties.c ---- */
+#define ZK_CONFIG_JAVA_REJECTION "Paddock cannot apply this JVM property, and would run without its restriction: %s"
+/* Reject or report each property of the JVM that is not applied. */
+apr_status_t zk_config_check_java_properties(zk_config_t *config, zk_note_t *note);
+/* The advice for ZK_CONFIG_JAVA_REJECTION if the JVM property NAME with VALUE must be rejected; otherwise NULL. */
+const char *zk_config_java_restriction(const zk_config_t *config, const char *name, const char *value);
+/* True if NAME is a JVM property that can change whom ZooKeeper admits, and is not a setting. */
+bool zk_config_is_java_security(const char *name, apr_pool_t *pool);
 
 /* ---- messages.c ---- */
 /* The latest message is about a security setting without effect, so `zkserver health` repeats it. */

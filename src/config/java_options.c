@@ -142,7 +142,8 @@ static int32_t find_hidden_property(const char *word)
             continue;
         pasted = zk_pasted_in_keyword(keyword, at, (size_t)(end - at));
         name += *name == '-';
-        if (strncmp(name, "Dzookeeper.", 11) == 0 || strncmp(name, "Djava.security.", 15) == 0)
+        if (strncmp(name, "Dzookeeper.", 11) == 0 || strncmp(name, "Djava.security.", 15) == 0 ||
+            strncmp(name, "Djava.net.", 10) == 0)
             return pasted;
         while ((uint8_t)at[1] >= 0x80 || apr_isspace(at[1]))
             at++; /* the rest of this run precedes the same keyword */

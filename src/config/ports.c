@@ -1,4 +1,4 @@
-/* ports.c -- finds two ports of one server that cannot both be opened.
+/* ports.c -- finds ports of one server that cannot be opened: two that collide, or one of an excluded address family.
  *
  * A server opens its ports in the order of port_kind_t, so of two that collide it loses the later one.  That is refused
  * if the server cannot run without it, and a warning otherwise.  No name is looked up. */
@@ -9,6 +9,7 @@
 #include <apr_strings.h>
 
 #include "base/host.h"
+#include "transport/family.h"
 
 typedef enum port_kind {
     PORT_CLIENT,
@@ -118,11 +119,36 @@ static apr_status_t report(zk_config_t *config, const own_port_t *kept, const ow
     return APR_SUCCESS;
 }
 
-apr_status_t zk_config_check_collisions(zk_config_t *config, const char *name, zk_note_t *note)
+/* Refuse an IPv6 address of PORTS on a server that uses only IPv4, and warn of the members that it cannot reach. */
+static apr_status_t check_ipv4_only(zk_config_t *config, const own_port_t *ports, int count, const char *name,
+                                    zk_note_t *note)
+{
+    const config_place_t place = zk_config_place(config, name, ZK_PREFER_IPV4_STACK);
+
+    for (int i = 0; i < count; i++)
+        if (ports[i].host != NULL && strchr(ports[i].host, ':') != NULL)
+            return zk_config_refuse(&place, note,
+                                    "%s has the IPv6 address %s: use an IPv4 address, or remove " ZK_PREFER_IPV4_STACK,
+                                    ports[i].what, ports[i].host);
+    for (int32_t i = 0; i < config->servers->count; i++) {
+        const zk_member_t *member = &config->servers->members[i];
+
+        for (int32_t j = 0; j < member->addresses_count; j++)
+            if (strchr(member->addresses[j].host, ':') != NULL)
+                zk_config_say(config, ZK_LOG_WARN,
+                              "server.%" APR_INT64_T_FMT " is unreachable at the IPv6 address %s because of "
+                              ZK_PREFER_IPV4_STACK, (apr_int64_t)member->sid, member->addresses[j].host);
+    }
+    if (config->client_ipv6_loopback)
+        zk_config_say(config, ZK_LOG_INFO, "listenOnIPv6Loopback has no effect because of " ZK_PREFER_IPV4_STACK);
+    return APR_SUCCESS;
+}
+
+apr_status_t zk_config_check_own_ports(zk_config_t *config, const char *name, zk_note_t *note)
 {
     const apr_array_header_t *list = list_ports(config);
     const own_port_t *ports = (const own_port_t *)list->elts;
-    apr_status_t rv = APR_SUCCESS;
+    apr_status_t rv = config->ipv4_only ? check_ipv4_only(config, ports, list->nelts, name, note) : APR_SUCCESS;
 
     for (int lost = 0; lost < list->nelts && rv == APR_SUCCESS; lost++)
         for (int kept = 0; kept < list->nelts; kept++)

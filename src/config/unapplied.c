@@ -200,6 +200,9 @@ static apr_status_t check_switches(zk_config_t *config, const char *name, zk_not
             &APR_ARRAY_IDX(config->properties, i, zk_config_property_t);
         const config_place_t place = {.key = property->name};
 
+        /* Start scripts often have variants of these that Java ignores too, such as preferIPv6Stack: only warn. */
+        if (begins_with(property->name, "java.net.") && find_pasted(property->value) == ZK_PASTED_NONE)
+            continue;
         if (property->line == 0)
             rv = check_switch(config, property->name, property->value, property->value, &place, note);
     }
@@ -305,19 +308,21 @@ static apr_status_t check_script_property(zk_config_t *config, const char *text,
                                           bool may_refuse, zk_note_t *note)
 {
     const char *failure = script_error("ZOO_ENV_FAILED", config->pool);
-    const char *end = text + strspn(text, ZK_KEYWORD_LETTERS), *value = end + (*end == '='), *name;
+    const char *end = text + strspn(text, ZK_KEYWORD_LETTERS), *value = end + (*end == '='), *name, *advice;
     const config_key_t *key;
     char word[ZK_KEYWORD_BYTES];
-    bool is_missed;
+    bool is_missed, is_javas;
 
     is_pasted |= zk_pasted_in_keyword(word, text, strlen(text)) != ZK_PASTED_NONE;
     name = without_prefixes(word);
     key = find_security(name, config->pool);
-    if (zk_config_text(config, name) != NULL || (!is_pasted && *end != '='))
+    is_javas = config->unread == NULL && zk_config_is_java_security(name, config->pool) &&
+               zk_config_property(config, name) == NULL;
+    if (zk_config_text(config, name) != NULL || (!is_pasted && !is_javas && *end != '='))
         return APR_SUCCESS;
     if (zk_config_key_find(name) == NULL && !is_pasted && !begins_with(name, "authProvider."))
         key = NULL;
-    if (zk_config_key_find(name) == NULL && key == NULL && !begins_with(name, "ssl."))
+    if (zk_config_key_find(name) == NULL && key == NULL && !is_javas && !begins_with(name, "ssl."))
         return APR_SUCCESS;
     if (is_pasted && key != NULL)
         name = key->key; /* a password may be joined to WORD */
@@ -329,6 +334,9 @@ static apr_status_t check_script_property(zk_config_t *config, const char *text,
             (zk_config_unread_t){place.file, apr_pstrdup(config->pool, name), value, key != NULL};
         return APR_SUCCESS;
     }
+    advice = is_javas && may_refuse ? zk_config_java_restriction(config, name, value) : NULL;
+    if (advice != NULL)
+        return zk_config_refuse(&place, note, ZK_CONFIG_JAVA_REJECTION, advice);
     is_missed = key != NULL && (is_pasted || find_pasted(value) != ZK_PASTED_NONE || is_lost(config, key, value));
     if (may_refuse && is_missed && restricts(config, key))
         return refuse_script_line(&place, name, config->pool, note);

@@ -4,6 +4,7 @@
 #include <string.h>
 #include <apr_strings.h>
 
+#include "transport/family.h"
 #include "transport/socket.h"
 
 enum {
@@ -38,11 +39,13 @@ void zk_dialer_add(zk_dialer_t *dialer, apr_sockaddr_t *address, const char *nam
 
 void zk_dialer_add_all(zk_dialer_t *dialer, apr_sockaddr_t *addresses, const char *name, int tag)
 {
+    const apr_int32_t preferred = zk_families_preferred(addresses);
+
     for (apr_sockaddr_t *address = addresses; address != NULL; address = address->next)
-        if (address->family == APR_INET)
+        if (address->family == preferred)
             zk_dialer_add(dialer, address, name, tag);
     for (apr_sockaddr_t *address = addresses; address != NULL; address = address->next)
-        if (address->family != APR_INET)
+        if (address->family != preferred)
             zk_dialer_add(dialer, address, name, tag);
 }
 

@@ -78,7 +78,7 @@ zk_dialer_t *zk_dialer_create(const zk_dialer_options_t *options, apr_pool_t *po
  * copied.  Allowed at any time, also after all addresses have failed. */
 void zk_dialer_add(zk_dialer_t *dialer, apr_sockaddr_t *address, const char *name, int tag);
 
-/* The same for the list ADDRESSES, IPv4 first: a server that listens on a hostname takes its IPv4 address. */
+/* The same for the list ADDRESSES, beginning with the preferred family, which a server listens on. */
 void zk_dialer_add_all(zk_dialer_t *dialer, apr_sockaddr_t *addresses, const char *name, int tag);
 
 /* Check the attempts in progress, then start the next one if it is due; so the first call never succeeds.  Returns

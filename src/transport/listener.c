@@ -1,8 +1,8 @@
 /* listener.c -- listens on a port and accepts connections.
  *
  * "Every address" is one IPv6 socket that accepts IPv4 too, or an IPv4 one if the machine has no
- * IPv6.  Of a name with both, IPv4 is taken, because a JVM does: `localhost` has both on most
- * systems.  An address that cannot be used is passed over, but not one whose port is in use: another
+ * IPv6 or family.h excludes it.  Of a name with both, such as `localhost`, the preferred family is taken, as
+ * in a JVM.  An address that cannot be used is passed over, but not one whose port is in use: another
  * server has it, and on a second address our clients would not find us. */
 #include "transport/listener.h"
 
@@ -10,6 +10,8 @@
 
 #include "base/host.h"
 #include "base/plat.h"
+#include "transport/family.h"
+#include "transport/resolver.h"
 
 /* Create, bind and listen on ADDRESS. */
 static apr_status_t open_socket(apr_socket_t **out, apr_sockaddr_t *address, int backlog,
@@ -52,7 +54,7 @@ static apr_status_t open_everywhere(apr_socket_t **socket, uint16_t port, int ba
     apr_status_t rv;
 
 #if APR_HAVE_IPV6
-    rv = apr_sockaddr_info_get(&address, "::", APR_INET6, port, 0, pool);
+    rv = zk_lookup_ask_system(&address, "::", port, pool);
     if (rv == APR_SUCCESS)
         rv = open_socket(socket, address, backlog, true, pool);
     if (rv == APR_SUCCESS)
@@ -82,13 +84,14 @@ static apr_status_t open_first(apr_socket_t **socket, apr_sockaddr_t *address, b
 apr_status_t zk_listener_open_at(zk_listener_t *listener, apr_sockaddr_t *addresses, int backlog,
                                  apr_pool_t *pool)
 {
+    const bool prefers_v4 = zk_families_preferred(addresses) == APR_INET;
     apr_status_t rv;
 
     listener->paused_until_ms = 0;
     listener->socket = NULL;
-    rv = open_first(&listener->socket, addresses, true, backlog, APR_EGENERAL, pool);
+    rv = open_first(&listener->socket, addresses, prefers_v4, backlog, APR_EGENERAL, pool);
     if (rv != APR_SUCCESS && !plat_status_is_port_taken(rv))
-        rv = open_first(&listener->socket, addresses, false, backlog, rv, pool);
+        rv = open_first(&listener->socket, addresses, !prefers_v4, backlog, rv, pool);
     return rv;
 }
 
@@ -102,7 +105,7 @@ apr_status_t zk_listener_open(zk_listener_t *listener, const char *host, uint16_
     listener->socket = NULL;
     if (host == NULL || zk_host_is_wildcard(host))
         return open_everywhere(&listener->socket, port, backlog, pool);
-    rv = apr_sockaddr_info_get(&addresses, host, APR_UNSPEC, port, 0, pool);
+    rv = zk_lookup_ask_system(&addresses, host, port, pool);
     return rv == APR_SUCCESS ? zk_listener_open_at(listener, addresses, backlog, pool) : rv;
 }
 

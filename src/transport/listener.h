@@ -19,8 +19,8 @@ typedef struct zk_listener {
     int64_t paused_until_ms; /* 0: accepting */
 } zk_listener_t;
 
-/* Listen on HOST (NULL, 0.0.0.0 or ::, every address of both families) and PORT (0: any).  A name
- * with several addresses is listened on at one of them, of IPv4 if it has one.  Up to BACKLOG
+/* Listen on HOST (NULL, 0.0.0.0 or ::, every address of the families of family.h) and PORT (0: any).  A name
+ * with several addresses is listened on at one of them, of the preferred family if it has one.  Up to BACKLOG
  * connections wait to be accepted.  Blocks while HOST is looked up.  The socket lives in POOL. */
 apr_status_t zk_listener_open(zk_listener_t *listener, const char *host, uint16_t port, int backlog,
                               apr_pool_t *pool);

@@ -8,6 +8,7 @@
 #include "transport/resolver.h"
 
 #include <stdatomic.h>
+#include <string.h>
 #include <apr_strings.h>
 #include <apr_thread_mutex.h>
 
@@ -15,6 +16,7 @@
 #include "base/log.h"
 #include "base/plat.h"
 #include "base/status.h"
+#include "transport/family.h"
 
 struct zk_resolver {
     atomic_int references; /* the owner's and one per thread */
@@ -83,19 +85,34 @@ void zk_resolver_destroy(zk_resolver_t *resolver)
 
 /* ---- lookups ---- */
 
+/* The list ADDRESSES with those of FAMILY first, and otherwise in the same order. */
+static apr_sockaddr_t *move_to_front(apr_sockaddr_t *addresses, apr_int32_t family)
+{
+    apr_sockaddr_t *front = NULL, *back = NULL, **front_end = &front, **back_end = &back;
+
+    for (; addresses != NULL; addresses = addresses->next) {
+        apr_sockaddr_t ***end = addresses->family == family ? &front_end : &back_end;
+
+        **end = addresses;
+        *end = &addresses->next;
+    }
+    *back_end = NULL;
+    *front_end = back;
+    return front;
+}
+
 apr_status_t zk_lookup_ask_system(apr_sockaddr_t **address, const char *name, uint16_t port,
                                   apr_pool_t *pool)
 {
-    apr_status_t rv = apr_sockaddr_info_get(address, name, APR_UNSPEC, port, 0, pool);
-    apr_sockaddr_t *first = rv == APR_SUCCESS ? *address : NULL;
+    const zk_families_t families = zk_families_get();
+    apr_status_t rv;
 
-    /* A listener on localhost takes the IPv4 address, as in Java, and Windows is slow to refuse the other one. */
-    if (first != NULL && zk_host_is_loopback(name) && first->family != APR_INET && first->next != NULL &&
-        first->next->family == APR_INET) {
-        *address = first->next;
-        first->next = (*address)->next;
-        (*address)->next = first;
-    }
+    if (families == ZK_FAMILIES_IPV4_ONLY && strchr(name, ':') != NULL)
+        return APR_EAFNOSUPPORT;
+    rv = apr_sockaddr_info_get(address, name, families == ZK_FAMILIES_IPV4_ONLY ? APR_INET : APR_UNSPEC, port, 0, pool);
+    /* A listener on localhost takes the preferred address, and Windows is slow to refuse the other one. */
+    if (rv == APR_SUCCESS && (families == ZK_FAMILIES_IPV6_FIRST || zk_host_is_loopback(name)))
+        *address = move_to_front(*address, zk_families_preferred(*address));
     return rv;
 }
 

@@ -17,7 +17,7 @@ typedef struct zk_lookup zk_lookup_t;
 typedef apr_status_t zk_lookup_ask_fn_t(apr_sockaddr_t **address, const char *name, uint16_t port,
                                         apr_pool_t *pool);
 
-/* The system's resolver. */
+/* The system's resolver, limited to the families that family.h selects. */
 apr_status_t zk_lookup_ask_system(apr_sockaddr_t **address, const char *name, uint16_t port,
                                   apr_pool_t *pool);
 

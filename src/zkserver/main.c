@@ -24,6 +24,7 @@
 #include "server/audit_log.h"
 #include "server/banner.h"
 #include "server/server.h"
+#include "transport/family.h"
 #include "zkserver/as_service.h"
 #include "zkserver/bound_port.h"
 #include "zkserver/files.h"
@@ -254,6 +255,7 @@ static int serve(const zk_config_t *config, bool pid_file_needed, apr_pool_t *po
     apr_pool_t *server_pool;
     apr_status_t rv;
 
+    zk_families_select(config->ipv4_only, config->ipv6_addresses);
     zk_banner_log(config);
     if (config->distributed)
         zk_info("Starting quorum peer, myid=%" PRId64, config->server_id);

@@ -9,6 +9,7 @@
 #include "base/plat.h"
 #include "base/value.h"
 #include "transport/listener.h"
+#include "transport/resolver.h"
 #include "zkserver/stop_signal.h"
 
 enum { NAME_PAUSE_MS = 1000 };
@@ -42,7 +43,7 @@ const char *zk_own_address_of_name(apr_pool_t *pool)
 
     if (apr_gethostname(name, APRMAXHOSTLEN, pool) != APR_SUCCESS || *name == '\0' ||
         zk_own_address_is_loopback(name) ||
-        apr_sockaddr_info_get(&address, name, APR_UNSPEC, 0, 0, pool) != APR_SUCCESS ||
+        zk_lookup_ask_system(&address, name, 0, pool) != APR_SUCCESS ||
         apr_sockaddr_ip_get(&ip, address) != APR_SUCCESS || zk_own_address_is_loopback(ip))
         return NULL;
     return apr_pstrdup(pool, ip);
@@ -62,8 +63,8 @@ bool zk_own_address_is_same(const char *a, const char *b, apr_pool_t *pool)
 
     if (zk_value_same_word(a, b))
         return true;
-    if (apr_sockaddr_info_get(&of_a, a, APR_UNSPEC, 0, 0, pool) != APR_SUCCESS ||
-        apr_sockaddr_info_get(&of_b, b, APR_UNSPEC, 0, 0, pool) != APR_SUCCESS)
+    if (zk_lookup_ask_system(&of_a, a, 0, pool) != APR_SUCCESS ||
+        zk_lookup_ask_system(&of_b, b, 0, pool) != APR_SUCCESS)
         return false;
     for (; of_a != NULL; of_a = of_a->next)
         for (at = of_b; at != NULL; at = at->next)
@@ -114,7 +115,7 @@ static bool await_name(const char *host, apr_pool_t *pool)
     bool goes_on = true, has_warned = false;
 
     apr_pool_create(&scratch, pool);
-    while (goes_on && apr_sockaddr_info_get(&address, host, APR_UNSPEC, 0, 0, scratch) != APR_SUCCESS) {
+    while (goes_on && zk_lookup_ask_system(&address, host, 0, scratch) != APR_SUCCESS) {
         if (!has_warned)
             zk_warn("The name of this server, %s, has no address (client port): waiting until it has one", host);
         has_warned = true;

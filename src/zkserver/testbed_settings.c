@@ -9,6 +9,7 @@
 #include <apr_strings.h>
 
 #include "base/file.h"
+#include "transport/family.h"
 #include "transport/reservation.h"
 #include "zkserver/files.h"
 
@@ -201,6 +202,7 @@ apr_status_t zk_testbed_load(zk_config_t **out, const zk_testbed_t *bed, const z
     for (int i = 0; i < bed->defines->nelts; i++)
         (void)zk_config_define_argument(config, APR_ARRAY_IDX(bed->defines, i, const char *));
     rv = zk_config_load_file(config, file, note);
+    zk_families_select(config->ipv4_only, config->ipv6_addresses);
     if (strpbrk(config->audit_file, "/\\") == NULL)
         config->audit_file = apr_pstrcat(pool, member->dir, "/", config->audit_file, NULL);
     return rv;

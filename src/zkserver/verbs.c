@@ -12,7 +12,9 @@
 #include <apr_file_info.h>
 #include <apr_strings.h>
 
+#include "base/value.h"
 #include "cli/help.h"
+#include "transport/family.h"
 #include "zkserver/service.h"
 #include "zkserver/verbs_internal.h"
 
@@ -260,6 +262,19 @@ static bool check_config_name(zk_verbs_t *verbs, const zk_verb_t *verb, const zk
     return true;
 }
 
+/* Use the address families of the server of INSTANCE. */
+static void use_families(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance)
+{
+    zk_config_t *config = zk_verb_define(verbs, words);
+    const char *ipv4_stack;
+
+    if (instance != NULL && instance->survey.config != NULL)
+        config->entries = instance->survey.config->entries;
+    ipv4_stack = zk_config_text(config, ZK_PREFER_IPV4_STACK);
+    zk_families_select(ipv4_stack != NULL && zk_value_same_word(ipv4_stack, "true"),
+                       zk_config_text(config, ZK_PREFER_IPV6_ADDRESSES));
+}
+
 static int run_verb(zk_verbs_t *verbs, const zk_verb_t *verb, zk_verb_arguments_t *words)
 {
     bool has_header = (verb->flags & ZK_VERB_HEADER) != 0;
@@ -276,6 +291,7 @@ static int run_verb(zk_verbs_t *verbs, const zk_verb_t *verb, zk_verb_arguments_
         if (code != ZK_VERB_OK)
             return code;
     }
+    use_families(verbs, words, instance);
     if (has_header)
         fprintf(verbs->err, "Using config: %s\n", instance->config_file);
     fflush(verbs->err);

@@ -462,7 +462,7 @@ static void check_entry(java_job_t *job, const zk_property_t *entry)
             "it cannot use %s; list the servers in zoo.cfg without client ports, and set clientPort", entry->key);
     if (job->release < 30600 && is_server && strchr(entry->value, '|') != NULL)
         say(job, ZK_TOOL_INVALID, "it rejects multiple addresses in %s", entry->key);
-    if (strncmp(entry->key, "java.security.", 14) == 0 && zk_config_property(job->config->server, entry->key) == NULL)
+    if (strncmp(entry->key, "java.", 5) == 0 && zk_config_property(job->config->server, entry->key) == NULL)
         say(job, ZK_TOOL_FAILED, "it ignores %s in zoo.cfg; pass it with -D in SERVER_JVMFLAGS", entry->key);
     if (strstr(entry->key, "Store.type") != NULL && apr_cstr_casecmpn(entry->value, "Windows-", 8) == 0)
         say(job, ZK_TOOL_INVALID, "it cannot use %s=%s; export the certificates to files", entry->key, entry->value);

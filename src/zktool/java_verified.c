@@ -66,6 +66,7 @@ static const char *const any_value[] = {
     "connectionFreezeTime connectionDropIncrease connectionDropDecrease connectionDecreaseRatio requestThrottleLimit",
     "requestThrottleStallTime requestThrottleDropStale requestStaleLatencyCheck requestStaleConnectionCheck",
     "throttledOpWaitTime advancedFlowControlEnabled maxConcurrentSnapSyncs maxConcurrentDiffSyncs",
+    "java.net.preferIPv4Stack java.net.preferIPv6Addresses",
     "maxTimeToWaitForEpoch outstandingHandshake.limit server.[0-9]* group.* weight.* superUser.* jaasLoginRenew",
 };
 

@@ -75,6 +75,7 @@ def test_zookeeper_serves_with_every_verified_setting(build, java, folder, own_n
         jaas.write(member, JAAS)
         Path(member.home, 'krb5.conf').touch()
         member.props['java.security.krb5.conf'] = member.home + '/krb5.conf'
+        member.props.update({'java.net.preferIPv4Stack': str(is_on).lower(), 'java.net.preferIPv6Addresses': str(not is_on).lower()})
         member.cfg.update({key: free_port() for key in ('admin.serverPort', 'metricsProvider.httpPort', 'observerMasterPort')},
                           secureClientPort=free_port() if is_on else None, dataLogDir=member.home + '/logs', peerType='participant')
         member.cfg['secureClientPortAddress'] = member.host if is_on else None

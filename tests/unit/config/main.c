@@ -6,7 +6,7 @@ extern const zk_test_suite_t suite_check, suite_compare, suite_config, suite_fil
     suite_quorum_tls, suite_sasl, suite_save, suite_servers, suite_show, suite_support, suite_tls,
     suite_value;
 extern const zk_test_suite_t suite_client, suite_java_options, suite_jmx_exporter, suite_log, suite_survey,
-    suite_ignored, suite_pasted, suite_rate_limits, suite_unapplied;
+    suite_ignored, suite_java_properties, suite_pasted, suite_rate_limits, suite_unapplied;
 
 int main(int argc, const char *const *argv)
 {
@@ -33,6 +33,7 @@ int main(int argc, const char *const *argv)
                                                     &suite_value,
                                                     &suite_client,
                                                     &suite_java_options,
+                                                    &suite_java_properties,
                                                     &suite_jmx_exporter,
                                                     &suite_log,
                                                     &suite_survey,
