@@ -64,8 +64,8 @@ class Person:
             client.call(w.AUTH_XID, w.AUTH, w.auth('digest', self.login[1].encode()))
         return client
 
-    def ask(self, op, body, **fields):
-        """The reply without its header; None: it is refused."""
+    def call(self, op, body, **fields):
+        """The whole reply; None if the server rejects or closes the connection."""
         try:
             conn = self.session(**fields)
         except (ssl.SSLError, ConnectionError):
@@ -73,6 +73,11 @@ class Person:
         conn.send(w.request(5, op, body))
         payload = conn.frame()
         conn.close()
+        return payload
+
+    def ask(self, op, body, **fields):
+        """The reply without its header; None: it is refused."""
+        payload = self.call(op, body, **fields)
         return payload[16:] if payload is not None and w.decode_header(payload)[2] == 0 else None
 
     def http(self, *arguments, **named):
