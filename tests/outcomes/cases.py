@@ -34,6 +34,20 @@ def start():
                f'provide 1 dataDir {data}; provide 1 dataLogDir {log}; {come_back}; check')
 
 
+def volume():
+    """A server starts without its log volume, which returns later."""
+    # Meanwhile the directory below the mount point stays unused, or replaces the volume, or is itself replaced by a third one.
+    absent = 'stop 1; hide 1 log; start 1'
+    replacements = {'replaced': absent, 'replaced-twice': f'{absent}; write; stop 1; provide 1 dataLogDir missing; start 1'}
+    yield 'standalone unused', f'split; deploy 1; {absent}; mount 1; start 1; check'
+    for role, (name, steps) in product(('member', 'deciding-member'), replacements.items()):
+        servers, leave, come_back = ROLES[role]
+        yield f'{role} {name}', f'split; deploy {servers}; {steps}; {leave}; mount 1; {come_back}; check'
+    servers, leave, come_back = ROLES['deciding-member']
+    for name, late in ('deciding-member', '1'), ('all-members', '123'):
+        yield f'{name} unused', f'split; deploy {servers}; {leave}; hide {late} log; start 2; start 1; mount {late}; {come_back}; check'
+
+
 def accident_plans():
     """Yields a name, the steps until server 1 has stopped, and the accident."""
     usual = 'plain; deploy 123; stop 1'
@@ -61,12 +75,50 @@ ORDERS = {
     'while-leader-is-down': 'kill 3; start 1; start 3',
     'before-rolling-restart': 'start 1; roll 2; roll 3',
 }
+FULL_RESTART = 'stop 1; ' + ORDERS['first-after-full-stop']
+# After these accidents, server 1 would win an election, unless it remembers that it has refused a serving leader.
+HIGHER_EPOCHS = 'raised-epochs', 'ran-as-sole-voter-writes', 'higher-ensemble-writes'
 
 
 def accident():
     """A stopped follower has an accident while the others acknowledge writes, and returns."""
-    for (name, before, event), (order, steps) in product(accident_plans(), ORDERS.items()):
-        yield f'{name} {order}', f'{before}; write; {event}; {steps}; check'
+    for name, before, event in accident_plans():
+        orders = {**ORDERS, 'before-full-restart': f'start 1; {FULL_RESTART}'} if name in HIGHER_EPOCHS else ORDERS
+        for order, steps in orders.items():
+            yield f'{name} {order}', f'{before}; write; {event}; {steps}; check'
+
+
+def deciding():
+    """A member has an accident, and starts beside a member that lacks the last write, before the leader returns."""
+    _, leave, come_back = ROLES['deciding-member']
+    for name, before, event in accident_plans():
+        yield f'deciding-member {name}', f'{before}; start 1; {leave}; {event}; {come_back}; check'
+
+
+ORIGINALS = {'one-znode': 'list 1; start 1; write', 'many-znodes': 'deploy 1'}
+GROW = 'fill 3 60'  # to more than twice the size of each original
+GROW_LATER = f'write; start 1; {GROW}; await_retry 1'
+CURE = 'stop 1; stop 2; stop 3; empty 23 both directory; prefer 1; start 1; start 2; start 3'  # as the refusal describes it
+# What happens after the new servers have elected a leader.
+NEW_ENSEMBLES = {
+    'unused': 'start 1',
+    'used': 'write; start 1',
+    'used-then-cured': f'write; start 1; {CURE}',
+    'used-then-restarted': f'write; start 1; {FULL_RESTART}',
+    'grown': f'write; {GROW}; start 1',
+    'growing': GROW_LATER,
+    'growing-then-cured': f'{GROW_LATER}; {CURE}',
+}
+
+
+def original():
+    """A standalone server grows to three. The new servers start first, or have the znodes of a machine image."""
+    for (size, first), (name, steps) in product(ORIGINALS.items(), NEW_ENSEMBLES.items()):
+        yield f'{size} new-first {name}', f'plain; {first}; stop 1; leave_out 1; list 123; start 23; {steps}; check'
+    # The original takes part in the first election, so every leader must have its writes.
+    for (size, first), count in product(ORIGINALS.items(), (1, 10)):
+        image = f'list a; start a; fill a {count}; stop a; save a; retire a; restore 23 a'
+        yield f'{size} original-first image-znodes={count}', f'plain; {first}; stop 1; {image}; list 123; start 1; start 23; check'
 
 
 def list_changes():
@@ -97,6 +149,7 @@ def certificates():
         yield f'{scheme} {renewal} {who}', f'plain; secure 123 {scheme}; deploy 123; reissue {servers} {renewal}; kill 3; check'
 
 
+FUNCTIONS = files, start, volume, accident, deciding, original, lists, certificates
 # By the name of a table: the plans by the name of a case.
-TABLES = {table.__name__: dict(table()) for table in (files, start, accident, lists, certificates)}
-TITLES = {table.__name__: table.__doc__ for table in (files, start, accident, lists, certificates)}
+TABLES = {table.__name__: dict(table()) for table in FUNCTIONS}
+TITLES = {table.__name__: table.__doc__ for table in FUNCTIONS}

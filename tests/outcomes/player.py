@@ -32,6 +32,7 @@ ZOOKEEPER = Times('tickTime=250 initLimit=20 syncLimit=20', 8, 16)
 SETTLE = 0.04   # servers have finished what the last step has caused
 NOTICE = 1.5    # a server checks its files once a second
 RELOAD = 5      # a server uses a new certificate
+RETRY = 30      # a server that has refused its leader tries again, after twice initLimit and syncLimit
 # Servers start one at a time, so the first quorum has no choice but to elect server 3, or c.
 ORDER = 'order:312456ocab'
 REQUEST_SECONDS = 4  # of real time
@@ -54,6 +55,7 @@ class Player(Administrator):
         super().__init__(f'{ORDER} {self.limits.settings} {plan}', build, is_java, self.limits.service)
         self.clock = IdleClock(lambda: [host.proc.pid for host in self.running()], REQUEST_SECONDS)
         self.worst, self.copies_by_name, self.issuers = Outcome(), {}, None
+        self.own_writes = {}  # by original: the writes that it has acknowledged apart from the ensemble, which no leader needs
 
     def play(self):
         for words in self.steps:
@@ -104,6 +106,10 @@ class Player(Administrator):
     def wait(self):
         self.clock.rest(NOTICE)
 
+    def await_retry(self, hosts):
+        """HOSTS stay out, and have time to change their decision."""
+        self.clock.within(RETRY, lambda: all(host.role() for host in hosts))
+
     # ---- processes
 
     def await_start(self, host):
@@ -144,9 +150,7 @@ class Player(Administrator):
         if 'leader' in self.choices:
             self.make_leader(leader := self.select(self.choices['leader'])[0], hosts)
         assert self.insist(self.leaders) == [leader], f'{leader} does not lead'
-        with Client(leader) as client:
-            client.do_all(w.CREATE, (w.create(f'/z{number}') for number in range(ZNODES)))
-            client.end_session()
+        self.fill([leader], ZNODES)
 
     def configure(self, hosts, key, value=None):
         for host in hosts:
@@ -158,14 +162,31 @@ class Player(Administrator):
         self.insist(lambda: any(self.create(leader) for leader in self.leaders()))
         self.converge()
 
+    def fill(self, hosts, count):
+        """Makes the tree of HOSTS larger by COUNT znodes, which are not checked."""
+        self.insist(hosts[0].role)
+        batch = next(self.numbers)
+        with Client(hosts[0]) as client:
+            client.do_all(w.CREATE, (w.create(f'/z{batch}-{number}') for number in range(int(count))))
+            client.end_session()
+
     def visit(self, hosts, what):
-        """Clients use a server that runs apart from the ensemble. They open `sessions`, or also make `writes`, which may be lost."""
+        """Clients use a server that runs apart from the ensemble. They open `sessions`, or also make `writes`, which it must keep."""
         self.insist(hosts[0].role)
         for number in range(SESSIONS):
             with Client(hosts[0]) as client:
                 if what == 'writes' and number == SESSIONS - 1:
                     client.create('/apart')
+                    self.own_writes[hosts[0]] = {'apart'}
                 client.end_session()
+
+    def leave_out(self, hosts):
+        """A new ensemble begins without the original HOSTS. From now on, only that server must keep the earlier writes."""
+        self.own_writes[hosts[0]], self.required = self.required, set()
+
+    def prefer(self, hosts):
+        """The operator chooses the writes of the original HOSTS, and gives up those of the ensemble."""
+        self.required = self.own_writes.pop(hosts[0])
 
     # ---- outcomes
 
@@ -187,6 +208,9 @@ class Player(Administrator):
         tree, *others = [trees.read_tree(host, seconds=REQUEST_SECONDS) for host in group]
         if lost := self.required - {path[1:] for path in tree}:
             self.record(LOSES, f'{len(lost)} of {len(self.required)} are missing')
+        for host, served in zip(group, [tree, *others]):
+            if self.own_writes.get(host, set()) - {path[1:] for path in served}:
+                self.record(LOSES, f'{host} has discarded writes that only it had')
         for host, other in zip(group[1:], others):
             if other != tree:
                 if trees.read_tree(group[0], seconds=REQUEST_SECONDS) != tree:

@@ -16,6 +16,11 @@ from outcomes.player import Player
 @pytest.mark.parametrize('plan, problem', [
     ('deploy 123; failover leader kill; check', WELL),
     ('deploy 1; stop 1; empty 1 both directory; start 1; check; stop 1; check', LOSES),
+    ('deploy 1; leave_out 1; restart 1; check', WELL),
+    ('deploy 1; stop 1; leave_out 1; empty 1 both directory; start 1; check', LOSES),
+    ('deploy 1; stop 1; leave_out 1; retire 1; list 2; start 2; check', WELL),
+    ('deploy 1; stop 1; leave_out 1; retire 1; list 2; start 2; prefer 1; check', LOSES),
+    ('list 1; start 1; visit 1 writes; stop 1; empty 1 both directory; start 1; check', LOSES),
     ('deploy 1; stop 1; list 1 23; start 1; check', EXITS),
     ('deploy 123; stop 1; list 1 23; start 1; check', EXITS),
     ('deploy 123; list 4 456; start 4; hurry; check', STAYS_OUT),
