@@ -18,7 +18,7 @@ endif()
 set(zk_in_archive COMPONENT archive EXCLUDE_FROM_ALL)
 install(TARGETS archive RUNTIME DESTINATION bin ${zk_in_archive})
 install(PROGRAMS ${zk_scripts} DESTINATION bin ${zk_in_archive})
-install(PROGRAMS ${zk_java_launcher} DESTINATION java/bin ${zk_in_archive})
+zk_install_launcher(java/bin bin ${zk_in_archive})
 install(DIRECTORY ${PROJECT_SOURCE_DIR}/conf/ DESTINATION conf ${zk_in_archive} PATTERN zoo_sample.cfg EXCLUDE)
 # Tutorials start the sample unchanged as an ordinary user, or replace ZooKeeper's path in it.
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/conf/zoo_sample.cfg)

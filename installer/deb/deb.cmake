@@ -79,7 +79,7 @@ file(CREATE_LINK ../sbin/zkserver ${zk_deb_stage}/server/zkserver RESULT ignored
 zk_deb_install(server bin ${zk_deb_stage}/server/zkserver)
 zk_deb_install(server bin PROGRAMS ${zk_unix}/scripts/zkServer.sh
   ${zk_unix}/scripts/zkServer-initialize.sh)
-zk_deb_install(server share/paddock/java/bin PROGRAMS ${zk_java_launcher})
+zk_install_launcher(share/paddock/java/bin sbin COMPONENT deb_server EXCLUDE_FROM_ALL)
 execute_process(COMMAND ${zk_deb}/../default-unit.sh OUTPUT_FILE ${zk_deb_stage}/paddock.service
   COMMAND_ERROR_IS_FATAL ANY)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${zk_unix}/paddock@.service)

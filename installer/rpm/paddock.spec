@@ -38,7 +38,8 @@ from='%{paddock_tree}'
 source='%{paddock_source}'
 install -D -m 755 "$from/bin/zkserver" usr/sbin/zkserver
 install -D -m 755 -t usr/bin "$from"/bin/*.sh
-install -D -m 755 -t usr/share/paddock/java/bin "$from/java/bin/java"
+install -d -m 755 usr/share/paddock/java/bin
+ln -s ../../../../sbin/zkserver usr/share/paddock/java/bin/java
 ln -s ../sbin/zkserver usr/bin/zkcli
 ln -s ../sbin/zkserver usr/bin/zktool
 install -D -m 644 -t .%{units} "$source/unix/paddock@.service" "$source/unix/paddock.target"

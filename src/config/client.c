@@ -113,7 +113,9 @@ bool zk_client_config_read_environment(zk_client_config_t *config, apr_pool_t *p
 
         if (option->name != NULL) /* as in Java, a bad number is ignored */
             (void)add(config, option->name, option->value, option->variable,
-                      strcmp(option->variable, "CLIENT_JVMFLAGS") == 0, pool);
+                      strcmp(option->variable, "CLIENT_JVMFLAGS") == 0 ||
+                          strcmp(option->variable, ZK_JAVA_COMMAND_LINE) == 0,
+                      pool);
     }
     return true;
 }

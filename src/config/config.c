@@ -114,16 +114,24 @@ void zk_config_define_flags(zk_config_t *config, const char *flags)
     define_options(config, options);
 }
 
-void zk_config_define_environment(zk_config_t *config)
+/* Apply the variables that ZooKeeper's scripts turn into properties. */
+static void define_script_variables(zk_config_t *config)
 {
-    apr_array_header_t *options = apr_array_make(config->pool, 8, sizeof(zk_java_option_t));
-    zk_note_t note = {""};
     char *value = NULL;
 
     if (apr_env_get(&value, "ZOO_DATADIR_AUTOCREATE_DISABLE", config->pool) == APR_SUCCESS &&
         *value != '\0')
         zk_config_define(config, "zookeeper.datadir.autocreate", "false");
     zk_config_define_log_variables(config);
+}
+
+void zk_config_define_environment(zk_config_t *config)
+{
+    apr_array_header_t *options = apr_array_make(config->pool, 8, sizeof(zk_java_option_t));
+    zk_note_t note = {""};
+
+    if (!zk_java_is_launched(config->pool))
+        define_script_variables(config);
     if (zk_java_options_read(options, ZK_JAVA_SERVER, &note) != APR_SUCCESS)
         config->bad_options = apr_pstrdup(config->pool, note.text);
     define_options(config, options);

@@ -9,6 +9,8 @@
 
 #include <string.h>
 
+#include "config/java_options.h"
+
 /* A key (or, ending in a dot, all keys that begin so) that this version accepts without effect. */
 typedef struct idle {
     const char *key;
@@ -136,6 +138,10 @@ static bool say_of_define(zk_config_t *config, const zk_config_property_t *prope
         zk_config_say(config, ZK_LOG_WARN, "-D%s has no effect: set %s in zoo.cfg", property->name,
                       key);
         return false;
+    }
+    if ((strcmp(key, "log.dir") == 0 || strcmp(key, "log.file") == 0) && zk_java_is_launched(config->pool)) {
+        zk_config_say(config, ZK_LOG_INFO, "-D%s applies only if standard output is discarded", property->name);
+        return true;
     }
     switch (row != NULL ? CONFIG_NAME_KNOWN : zk_config_name_find(key, &effective)) {
     case CONFIG_NAME_IDLE:

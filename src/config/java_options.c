@@ -9,6 +9,7 @@
 #include <apr_lib.h>
 #include <apr_strings.h>
 
+#include "base/buffer.h"
 #include "base/pasted.h"
 #include "base/value.h"
 #include "config/config.h"
@@ -46,6 +47,7 @@ static const struct {
     {"CLIENT_JVMFLAGS", ZK_JAVA_CLIENT, SYNTAX_SCRIPT, false},
     {"JVMFLAGS", BOTH, SYNTAX_SCRIPT, false},
     {"ZOOMAIN", ZK_JAVA_SERVER, SYNTAX_SCRIPT, false},
+    {ZK_JAVA_COMMAND_LINE, BOTH, SYNTAX_JVM, false},
     {"_JAVA_OPTIONS", BOTH, SYNTAX_JVM, true},
 };
 
@@ -105,6 +107,47 @@ static const char *copy_word(char *word, const char *at, syntax_t syntax)
     return quote == '\0' || syntax == SYNTAX_FILE ? at : NULL;
 }
 
+/* The words of TEXT, in POOL; NULL if a quote is not closed. */
+static const apr_array_header_t *split(const char *text, syntax_t syntax, apr_pool_t *pool)
+{
+    apr_array_header_t *words = apr_array_make(pool, 8, sizeof(const char *));
+    char *word = apr_palloc(pool, strlen(text) + 1);
+
+    for (text = skip_to_word(text, syntax); *text != '\0'; text = skip_to_word(text, syntax)) {
+        text = copy_word(word, text, syntax);
+        if (text == NULL)
+            return NULL;
+        APR_ARRAY_PUSH(words, const char *) = apr_pstrdup(pool, word);
+    }
+    return words;
+}
+
+/* The content of the file PATH, in POOL; NULL, with NOTE filled, if it cannot be read as text. */
+static const char *read_text(const char *path, apr_pool_t *pool, zk_note_t *note)
+{
+    char *text = NULL;
+    size_t size = 0;
+
+    if (zk_config_read_whole(path, &text, &size, pool, note) != APR_SUCCESS)
+        return NULL;
+    if (memchr(text, '\0', size) != NULL) {
+        zk_note(note, ZK_E_CONFIG, "'%s' is no plain text: save it as UTF-8", path);
+        return NULL;
+    }
+    text[size] = '\0';
+    return text;
+}
+
+const apr_array_header_t *zk_java_argument_file_read(const char *path, apr_pool_t *pool)
+{
+    zk_note_t ignored;
+    const char *text = read_text(path, pool, &ignored);
+
+    return text != NULL ? split(text, SYNTAX_FILE, pool) : NULL;
+}
+
+/* ---- options ---- */
+
 bool zk_java_option_parse(zk_java_option_t *option, const char *word, apr_pool_t *pool)
 {
     size_t size = strcspn(word, "=");
@@ -155,19 +198,15 @@ static apr_status_t take_text(options_reading_t *reading, const char *text, synt
 
 static apr_status_t take_file(options_reading_t *reading, const char *path, syntax_t syntax)
 {
-    char *text = NULL;
-    size_t size = 0;
+    const char *text;
     apr_status_t rv;
 
     if (reading->depth == FILES_DEEP_MAX)
         return zk_note(reading->note, ZK_E_CONFIG,
                        "'%s' is named by a file of options that another one names", path);
-    if (zk_config_read_whole(path, &text, &size, reading->options->pool, reading->note) !=
-        APR_SUCCESS)
+    text = read_text(path, reading->options->pool, reading->note);
+    if (text == NULL)
         return ZK_E_CONFIG;
-    if (memchr(text, '\0', size) != NULL)
-        return zk_note(reading->note, ZK_E_CONFIG, "'%s' is no plain text: save it as UTF-8", path);
-    text[size] = '\0';
     reading->depth++;
     rv = take_text(reading, text, syntax);
     reading->depth--;
@@ -200,16 +239,13 @@ static apr_status_t take_word(options_reading_t *reading, const char *word)
 
 static apr_status_t take_text(options_reading_t *reading, const char *text, syntax_t syntax)
 {
-    char *word = apr_palloc(reading->options->pool, strlen(text) + 1);
+    const apr_array_header_t *words = split(text, syntax, reading->options->pool);
     apr_status_t rv = APR_SUCCESS;
 
-    for (text = skip_to_word(text, syntax); *text != '\0' && rv == APR_SUCCESS;
-         text = skip_to_word(text, syntax)) {
-        text = copy_word(word, text, syntax);
-        if (text == NULL)
-            return zk_note(reading->note, ZK_E_CONFIG, "a quote is not closed");
-        rv = take_word(reading, word);
-    }
+    if (words == NULL)
+        return zk_note(reading->note, ZK_E_CONFIG, "a quote is not closed");
+    for (int i = 0; i < words->nelts && rv == APR_SUCCESS; i++)
+        rv = take_word(reading, APR_ARRAY_IDX(words, i, const char *));
     return rv;
 }
 
@@ -232,17 +268,41 @@ apr_status_t zk_java_options_split(apr_array_header_t *options, const char *text
 
 apr_status_t zk_java_options_read(apr_array_header_t *options, zk_java_role_t role, zk_note_t *note)
 {
+    bool is_launched = zk_java_is_launched(options->pool);
     apr_status_t rv = APR_SUCCESS;
 
     for (size_t i = 0; i < sizeof(variables) / sizeof(variables[0]) && rv == APR_SUCCESS; i++) {
         options_reading_t reading = {options, variables[i].name, variables[i].is_final, 0, note};
         char *text = NULL;
 
-        if ((variables[i].roles & (int)role) != 0 &&
+        if ((variables[i].roles & (int)role) != 0 && (!is_launched || variables[i].syntax == SYNTAX_JVM) &&
             apr_env_get(&text, variables[i].name, options->pool) == APR_SUCCESS)
             rv = take_variable(&reading, text, variables[i].syntax);
     }
     return rv;
+}
+
+void zk_java_options_export(const apr_array_header_t *words)
+{
+    zk_buffer_t text = ZK_BUFFER_INIT;
+
+    for (int i = 0; i < words->nelts; i++) {
+        zk_buffer_append(&text, " '", 2);
+        for (const char *at = APR_ARRAY_IDX(words, i, const char *); *at != '\0'; at++)
+            zk_buffer_append(&text, *at == '\'' ? "'\"'\"'" : at, *at == '\'' ? 5 : 1);
+        zk_buffer_append(&text, "'", 1);
+    }
+    zk_buffer_append(&text, "", 1);
+    if (apr_env_set(ZK_JAVA_COMMAND_LINE, (const char *)zk_buffer_bytes(&text), words->pool) != APR_SUCCESS)
+        (void)zk_pool_abort(APR_ENOMEM); /* the options may include security settings */
+    zk_buffer_free(&text);
+}
+
+bool zk_java_is_launched(apr_pool_t *scratch)
+{
+    char *text = NULL;
+
+    return apr_env_get(&text, ZK_JAVA_COMMAND_LINE, scratch) == APR_SUCCESS;
 }
 
 /* ---- values ---- */

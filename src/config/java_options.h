@@ -11,6 +11,9 @@
 
 #include "base/status.h"
 
+/* The variable in which the `java` launcher passes the options of its command line. */
+#define ZK_JAVA_COMMAND_LINE "PADDOCK_JAVA_COMMAND_LINE"
+
 typedef enum zk_java_role { ZK_JAVA_SERVER = 1, ZK_JAVA_CLIENT = 2 } zk_java_role_t;
 
 typedef struct zk_java_option {
@@ -28,6 +31,16 @@ apr_status_t zk_java_options_read(apr_array_header_t *options, zk_java_role_t ro
 /* The same for TEXT as the value of VARIABLE, which a script splits at white space. */
 apr_status_t zk_java_options_split(apr_array_header_t *options, const char *text,
                                    const char *variable, zk_note_t *note);
+
+/* The words (const char *) of the argument file PATH, in POOL; NULL if it cannot be read. */
+const apr_array_header_t *zk_java_argument_file_read(const char *path, apr_pool_t *pool);
+
+/* Put WORDS (const char *), the JVM options of a java command line, into ZK_JAVA_COMMAND_LINE. */
+void zk_java_options_export(const apr_array_header_t *words);
+
+/* Was this program started by the `java` launcher?  Then the caller's script has already put its own variables on the
+ * command line, and only those of a JVM are read. */
+bool zk_java_is_launched(apr_pool_t *scratch);
 
 /* Is WORD -DNAME or -DNAME=VALUE?  Then set name and value of OPTION, in POOL. */
 bool zk_java_option_parse(zk_java_option_t *option, const char *word, apr_pool_t *pool);

@@ -340,6 +340,8 @@ static apr_status_t check_script_property(zk_config_t *config, const char *text,
     is_missed = key != NULL && (is_pasted || find_pasted(value) != ZK_PASTED_NONE || is_lost(config, key, value));
     if (may_refuse && is_missed && restricts(config, key))
         return refuse_script_line(&place, name, config->pool, note);
+    if (failure == NULL && zk_java_is_launched(config->pool))
+        failure = "it is not on the java command line";
     zk_config_say(config, ZK_LOG_WARN, "-D%s in line %d of '%s' has no effect: %s", place.key, place.line, place.file,
                   failure != NULL ? failure
                                   : "only zkServer.sh reads settings of the shell, from java.env and "
@@ -412,7 +414,7 @@ static bool was_read(const char *path, const char *folder, apr_pool_t *pool)
 }
 
 /* ZooKeeper's scripts do not read the files of another folder than their own either, so after ours there is only a
- * warning. */
+ * warning.  The same holds for the launcher, whose caller may have read any of the files. */
 apr_status_t zk_config_check_scripts(zk_config_t *config, zk_note_t *note)
 {
     static const char *const names[] = {"zookeeper-env.sh", "java.env", "environment"};
@@ -421,6 +423,7 @@ apr_status_t zk_config_check_scripts(zk_config_t *config, zk_note_t *note)
     char *folder = NULL, *script = NULL;
     bool has_read = apr_env_get(&folder, "ZOO_ENV_READ", config->pool) == APR_SUCCESS;
     bool by_script = has_read || apr_env_get(&script, "ZOO_SCRIPT", config->pool) == APR_SUCCESS;
+    bool is_launched = zk_java_is_launched(config->pool);
     apr_status_t rv = APR_SUCCESS;
 
     for (size_t i = 0; i < sizeof(names) / sizeof(names[0]) && rv == APR_SUCCESS; i++) {
@@ -428,9 +431,9 @@ apr_status_t zk_config_check_scripts(zk_config_t *config, zk_note_t *note)
 
         /* No script of ours reads Debian's `environment`. */
         if (strcmp(names[i], "environment") == 0 || script_error("ZOO_ENV_FAILED", config->pool) != NULL)
-            rv = check_script(config, path, true, note);
+            rv = check_script(config, path, !is_launched, note);
         else if (!has_read || !was_read(path, folder, config->pool))
-            rv = check_script(config, path, !by_script, note);
+            rv = check_script(config, path, !by_script && !is_launched, note);
     }
     return rv;
 }

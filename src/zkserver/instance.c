@@ -422,6 +422,7 @@ static bool was_started_with(int64_t pid, const apr_finfo_t *config, apr_pool_t 
     const char *program = plat_process_program(pid, pool);
     const char *const *first, *const *last;
     apr_finfo_t info;
+    bool has_class;
 
     if (program == NULL || (!is_named(program, "zkserver") && !is_named(program, "java")))
         return false;
@@ -430,10 +431,11 @@ static bool was_started_with(int64_t pid, const apr_finfo_t *config, apr_pool_t 
         return false;
     while (last[1] != NULL)
         last++;
-    if (is_named(program, "java") && (first == last || strcmp(last[-1], ZK_MAIN_CLASS) != 0))
+    has_class = first != last && (strcmp(last[-1], ZK_MAIN_CLASS) == 0 || strcmp(last[-1], ZK_STANDALONE_CLASS) == 0);
+    if (!has_class && is_named(program, "java"))
         return false;
-    if (is_named(program, "zkserver") && first != last && strcmp(*first, "--pidfile") != 0 &&
-        strncmp(*first, "-D", 2) != 0 && strcmp(*first, "start-foreground") != 0)
+    if (!has_class && first != last && strcmp(*first, "--pidfile") != 0 && strncmp(*first, "-D", 2) != 0 &&
+        strcmp(*first, "start-foreground") != 0)
         return false; /* another subcommand */
     return apr_stat(&info, plat_process_resolve(pid, *last, pool), APR_FINFO_IDENT, pool) == APR_SUCCESS &&
            info.device == config->device && info.inode == config->inode;

@@ -18,6 +18,7 @@
  * has both words, and no effect on the server. */
 #define ZK_MAIN_CLASS "org.apache.zookeeper.server.quorum.QuorumPeerMain"
 #define ZK_MAIN_CLASS_OPTION "-Dsun.java.command=" ZK_MAIN_CLASS
+#define ZK_STANDALONE_CLASS "org.apache.zookeeper.server.ZooKeeperServerMain"
 
 typedef struct zk_instance {
     const char *config_file; /* as shown, and as passed to the server */

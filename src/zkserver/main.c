@@ -1,4 +1,4 @@
-/* main.c -- zkserver: runs a verb or a server, and handles signals.
+/* main.c -- zkserver: runs a verb, a server or the java launcher, and handles signals.
  *
  * The process ends with upstream's exit codes and prints upstream's line about the kind of failure
  * on stderr; the log has the details. */
@@ -16,6 +16,7 @@
 #include "base/log_output.h"
 #include "base/log_settings.h"
 #include "base/plat.h"
+#include "base/plat_launcher.h"
 #include "base/plat_replace.h"
 #include "base/plat_service.h"
 #include "base/plat_windows.h"
@@ -29,6 +30,7 @@
 #include "zkserver/bound_port.h"
 #include "zkserver/files.h"
 #include "zkserver/instance.h"
+#include "zkserver/launcher.h"
 #include "zkserver/own_address.h"
 #include "zkserver/own_id.h"
 #include "zkserver/pid_file.h"
@@ -99,7 +101,13 @@ static apr_status_t load_config(zk_config_t *config, const zk_server_line_t *lin
         rv = zk_config_load_arguments(config, line->count, line->words, note);
     if (line->pid_file != NULL)
         config->pid_file = line->pid_file;
-    return rv;
+    return zk_launcher_check_class(config, note) == APR_SUCCESS ? rv : ZK_E_CONFIG;
+}
+
+/* The file that this process writes its log to; NULL if the log goes to standard output. */
+static zk_log_file_t *own_log(void)
+{
+    return zk_as_service_log() != NULL ? zk_as_service_log() : zk_launcher_log();
 }
 
 /* The data of a reload; static because a handler of SIGHUP has no argument of ours. */
@@ -175,8 +183,8 @@ static void on_reload(void *baton)
     zk_log_name_thread("signals");
     if (reloading.output != NULL)
         rv = plat_output_reopen(reloading.output);
-    if (zk_as_service_log() != NULL)
-        zk_log_file_reopen(zk_as_service_log());
+    if (own_log() != NULL)
+        zk_log_file_reopen(own_log());
     if (rv != APR_SUCCESS)
         zk_warn("%s cannot be opened anew: the log goes on where it was", reloading.output);
     if (reloading.config_file != NULL)
@@ -319,7 +327,7 @@ static int run_server(int argc, const char *const *argv)
     apr_pool_create_ex(&pool, NULL, zk_pool_abort, NULL);
     zk_log_setup(stdout, ZK_LOG_INFO, -1);
     zk_log_use_journal(plat_service_has_journal());
-    if (zk_as_service_log() == NULL)
+    if (own_log() == NULL)
         zk_log_output_start();
     reloading.output = plat_output_path(pool);
     zk_log_name_thread("main");
@@ -332,9 +340,7 @@ static int run_server(int argc, const char *const *argv)
     if (rv == APR_SUCCESS)
         rv = load_config(config, &reloading.line, pool, &note);
     config->audit_file = zk_instance_audit_file(
-        config->audit_file,
-        zk_as_service_log() != NULL ? zk_log_file_path(zk_as_service_log()) : reloading.output,
-        pool);
+        config->audit_file, own_log() != NULL ? zk_log_file_path(own_log()) : reloading.output, pool);
     zk_log_setup(stdout, config->log_lowest, config->server_id);
     zk_log_use_json(zk_config_logs_json(config));
     zk_config_log(config);
@@ -447,16 +453,18 @@ static int run(int argc, const char *const *argv)
 
 int main(int argc, const char *const *argv, const char *const *env)
 {
+    bool is_launcher = plat_process_was_run_as("java", argv[0]);
     int code;
 
-    plat_process_init();
+    if (!is_launcher)
+        plat_process_init();
     if (apr_app_initialize(&argc, &argv, &env) != APR_SUCCESS) {
         fputs("zkserver: cannot initialise APR\n", stderr);
         return ZK_EXIT_UNEXPECTED;
     }
     own_line.count = argc;
     own_line.words = argv;
-    code = run(argc, argv);
+    code = is_launcher ? zk_launcher_run(argc, argv, run_server) : run(argc, argv);
     apr_terminate();
     return code;
 }

@@ -127,6 +127,7 @@ def test_the_steps_of_a_tutorial_work_with_the_console(unpacked):
 
 def test_the_java_launcher_works_without_java(unpacked):
     start(unpacked)
+    assert unpacked.path('java/bin/java').samefile(unpacked.path('bin/zkserver'))
     unpacked.path('arguments').write_text('org.apache.zookeeper.ZooKeeperMain -server 127.0.0.1:2181 create "/a b"\n')
     assert 'Created /a b' in unpacked.says('java/bin/java -Xmx1g @arguments')
     assert 'needs a real Java' in unpacked.says('java/bin/java -version', code=127)

@@ -51,6 +51,7 @@ def test_zkserver_is_in_bin_and_where_the_units_run_it(usr):
 
 def test_the_java_launcher_finds_the_binaries_and_is_not_in_path(usr):
     java = usr / 'share/paddock/java/bin/java'
+    assert java.is_symlink() and java.samefile(usr / 'sbin/zkserver')
     assert 'zkcli' in run(java, 'org.apache.zookeeper.ZooKeeperMain', '--help').stdout
     assert 'Invalid config' in run(java, 'org.apache.zookeeper.server.quorum.QuorumPeerMain', usr / 'none', code=2).stderr
     assert list(usr.glob('*bin/java')) == []

@@ -30,8 +30,9 @@ def test_rpmlint_finds_no_errors(rpms):
 
 
 def test_the_rpm_has_the_java_launcher_outside_path(rpms):
-    lines = run('rpm', '-qp', '--queryformat', '[%{FILEMODES:perms} %{FILENAMES}\n]', rpms[0]).stdout.splitlines()
-    assert [line for line in lines if line.endswith('bin/java')] == ['-rwxr-xr-x /usr/share/paddock/java/bin/java']
+    lines = run('rpm', '-qp', '--queryformat', '[%{FILELINKTOS} %{FILENAMES}\n]', rpms[0]).stdout.splitlines()
+    assert [line for line in lines if line.endswith('bin/java')] == [
+        '../../../../sbin/zkserver /usr/share/paddock/java/bin/java']
 
 
 def test_the_rpm_needs_only_what_rhel_8_has(rpms):

@@ -12,7 +12,6 @@ import pytest
 from harness import processes, web
 from harness.client import Client
 from harness.network import free_port
-from harness.options import ROOT
 from harness.server import four_letter
 from harness.waiting import wait_for
 from scripts.home import command_line, mode_at
@@ -37,10 +36,9 @@ class Launcher:
     def __init__(self, home):
         self.home, self.java_home, self.tools = home, home.root / 'java', home.root / 'tools'
         self.java, self.config = self.java_home / 'bin/java', home.conf / 'zoo.cfg'
-        shutil.copytree(Path(ROOT, 'unix/java'), self.java_home)
+        self.java.parent.mkdir(parents=True)
+        self.java.symlink_to('../../bin/zkserver')
         self.tools.mkdir()
-        for name in ('awk', 'dirname', 'grep', 'readlink'):
-            (self.tools / name).symlink_to(shutil.which(name))
         self.port = home.configure(lines=['admin.enableServer=false'])
 
     def variables(self, **changes):
@@ -95,10 +93,46 @@ def stop(server):
 def test_the_command_of_a_tool_becomes_a_server_that_a_stop_script_finds(launcher, options):
     server = launcher.start(*shlex.split(options), WORDS + 'ruok', QUORUM, launcher.config)
     assert Path(f'/proc/{server.pid}/exe').samefile(launcher.home.program)
-    arguments = command_line(server.pid).partition(b'\0')[2].decode()
-    assert 'java' in arguments and QUORUM in arguments and str(launcher.config) in arguments
+    assert command_line(server.pid).decode().split('\0')[:-1] == [
+        str(launcher.java), *shlex.split(options), WORDS + 'ruok', QUORUM, str(launcher.config)]
     assert launcher.allows('ruok') and not launcher.allows('envi')
     assert 'Options for a JVM have no effect: -' in stop(server)
+
+
+@pytest.mark.needs('start-stop-daemon')
+def test_the_commands_of_debians_init_script_find_and_stop_the_server(launcher):
+    pid_file, logs = launcher.home.root / 'pid', launcher.home.root / 'logs'
+    daemon = 'start-stop-daemon', '--pidfile', pid_file, '--exec', launcher.java
+    launcher.home.run(*daemon, '--start', '--background', '--make-pidfile', '--', f'-Dzookeeper.log.dir={logs}', QUORUM,
+                      launcher.config)
+    wait_for(lambda: mode_at(launcher.port), 'the server')
+    launcher.home.run(*daemon, '--start', '--test', code=1)
+    launcher.home.run(*daemon, '--stop')
+    wait_for(lambda: 'Exiting normally' in (logs / 'zookeeper.log').read_text(), 'the shutdown')
+
+
+def test_only_discarded_output_goes_to_the_log_directory(launcher):
+    log = launcher.home.root / 'logs/my.log'
+    arguments = f'-Dzookeeper.log.dir={log.parent}', '-Dzookeeper.log.file=my.log', QUORUM
+    assert 'missing.cfg file is missing' in launcher.run(*arguments, 'missing.cfg', code=2).stdout
+    assert not log.parent.exists()
+    quietly = 'sh', '-c', 'exec "$@" >/dev/null', 'sh', launcher.java, *arguments
+    launcher.home.run(*quietly, 'missing.cfg', code=2)
+    assert 'missing.cfg file is missing' in log.read_text()
+    server = processes.spawn(*quietly, launcher.config, env=launcher.home.environment())
+    wait_for(lambda: mode_at(launcher.port), 'the server')
+    log.rename(log.with_suffix('.old'))
+    server.send_signal(signal.SIGHUP)
+    wait_for(log.exists, 'a new log file')
+    stop(server)
+    assert 'Exiting normally' in log.read_text()
+
+
+def test_subcommands_find_the_server_after_its_data_directory_was_edited(launcher):
+    server = launcher.start('-Xmx1g', QUORUM, launcher.config)
+    launcher.home.configure(data='other')
+    done = launcher.home.without_script('stop', launcher.config, code=None)
+    assert f'process {server.pid} was started with' in done.stdout + done.stderr
 
 
 def test_a_jmx_port_is_not_ignored_silently(launcher):
@@ -116,18 +150,27 @@ def test_a_port_and_a_data_directory_replace_the_file(launcher, main):
 
 
 def test_only_the_quorum_class_accepts_a_server_list(launcher):
-    for line in ('dynamicConfigFile=zoo.cfg.dynamic', f'server.1=127.0.0.1:{free_port()}:{free_port()}'):
-        launcher.port = launcher.home.configure(lines=['admin.enableServer=false', 'initLimit=10', 'syncLimit=5', line])
-        assert 'ignores the server list' in launcher.run(STANDALONE, launcher.config, code=2).stderr
+    servers = [f'server.{sid}=127.0.0.1:{free_port()}:{free_port()}' for sid in (1, 2)]
+    (launcher.home.cwd / 'zoo.cfg.dynamic').write_text('\n'.join(servers))
     (launcher.home.root / 'data').mkdir()
     (launcher.home.root / 'data/myid').write_text('1\n')
+    for lines in (servers, ['dynamicConfigFile=zoo.cfg.dynamic'], [servers[0], 'standaloneEnabled=false']):
+        launcher.port = launcher.home.configure(lines=['admin.enableServer=false', 'initLimit=10', 'syncLimit=5', *lines])
+        assert 'ignores the server list' in launcher.run(STANDALONE, launcher.config, code=2).stderr
     launcher.start(QUORUM, launcher.config)
+
+
+def test_the_standalone_class_accepts_a_single_server_line(launcher):
+    launcher.port = launcher.home.configure(lines=['admin.enableServer=false', f'server.1=127.0.0.1:{free_port()}:{free_port()}'])
+    launcher.start(STANDALONE, launcher.config)
+    assert mode_at(launcher.port) == 'standalone'
 
 
 def test_no_argument_becomes_a_subcommand(launcher):
     for arguments in ([], [''], ['start', launcher.config], ['--config', launcher.home.conf, 'start']):
         assert 'usage: QuorumPeerMain configfile' in launcher.run(QUORUM, *arguments, code=2).stderr
-    assert 'Invalid config' in launcher.run(QUORUM, 'version', code=2).stderr
+    for word in ('version', '--help'):
+        assert f'{word} file is missing' in launcher.run(QUORUM, word, code=2).stderr
     shutil.copy(launcher.config, launcher.home.cwd / 'status')
     launcher.start(STANDALONE, 'status')
 
@@ -139,12 +182,26 @@ def test_values_stay_text(launcher):
 
 
 @pytest.mark.parametrize('variable, winner', [('JAVA_TOOL_OPTIONS', 'ruok'), ('JDK_JAVA_OPTIONS', 'ruok'),
-                                              ('JVMFLAGS', 'ruok'), ('_JAVA_OPTIONS', 'envi')])
+                                              ('_JAVA_OPTIONS', 'envi')])
 def test_variables_apply_in_the_order_of_java(launcher, variable, winner):
     launcher.start(WORDS + 'ruok', QUORUM, launcher.config, **{variable: WORDS + 'envi -Djute.maxbuffer=1000'})
     assert [word for word in ('ruok', 'envi') if launcher.allows(word)] == [winner]
     with pytest.raises(OSError):
         Client(launcher.port).create('/a', bytes(2000))
+
+
+def test_the_variables_of_scripts_are_not_read(launcher):
+    names = 'JAVA_OPTS', 'KAFKA_OPTS', 'KAFKA_HEAP_OPTS', 'EXTRA_ARGS', 'SERVER_JVMFLAGS', 'CLIENT_JVMFLAGS', 'JVMFLAGS'
+    variables = dict.fromkeys(names, '@missing')
+    server = launcher.start(QUORUM, launcher.config, ZOO_DATADIR_AUTOCREATE_DISABLE=1, ZOO_LOG4J_PROP='ERROR', **variables)
+    launcher.run(CLIENT, '-server', f'127.0.0.1:{launcher.port}', 'ls', '/', **variables)
+    assert 'Exiting normally' in stop(server)
+
+
+@pytest.mark.parametrize('name', ['java.env', 'environment'])
+def test_an_option_that_the_calling_script_has_left_out_causes_only_a_warning(launcher, name):
+    (launcher.home.conf / name).write_text('false && JVMFLAGS=-Djava.security.auth.login.config=/etc/jaas.conf\n')
+    assert f"{name}' has no effect: it is not on the java command line" in stop(launcher.start(QUORUM, launcher.config))
 
 
 @pytest.mark.parametrize('is_exported', [False, True])
@@ -161,8 +218,6 @@ def test_a_security_setting_applies_or_the_server_refuses_to_start(launcher):
     setting = 'zookeeper.enforce.auth.enabled=true'
     for options in (['-d' + setting], ['-Xmx1g\u00a0-D' + setting], ['@missing'], [launcher.file('@missing')]):
         assert 'Invalid config' in launcher.run(*options, QUORUM, launcher.config, code=2).stderr
-    (launcher.home.conf / 'java.env').write_text(f'JVMFLAGS=-D{setting}\n')
-    assert 'java.env' in launcher.run(QUORUM, launcher.config, code=2).stderr
     launcher.start('-D' + setting, '-Dzookeeper.enforce.auth.schemes=digest', QUORUM, launcher.config)
     with pytest.raises(AssertionError, match='-124'):
         Client(launcher.port).create('/a')
@@ -181,11 +236,12 @@ def test_an_argument_file_may_have_the_class_and_its_arguments(launcher):
     launcher.start(launcher.file(f'-cp a.jar\n{QUORUM}\n"{launcher.config}"\n'))
 
 
-@pytest.mark.parametrize('awk', ['awk', 'busybox'])
-def test_an_argument_file_has_the_syntax_of_java(launcher, awk):
-    processes.need(awk)
-    (launcher.tools / 'awk').unlink()
-    (launcher.tools / 'awk').symlink_to(shutil.which(awk))
+def test_a_carriage_return_ends_a_comment_in_an_argument_file(launcher):
+    launcher.start(launcher.file(f'# comment\r{WORDS}envi\r'), QUORUM, launcher.config)
+    assert launcher.allows('envi')
+
+
+def test_an_argument_file_has_the_syntax_of_java(launcher):
     write_script(launcher.home.bin / 'zkcli', '#!/bin/sh\nprintf "%s|" "$@"\n')
     file = launcher.file(CLIENT + ''' 0 "" a"b c"d "it's" '"' # comment
         "\\t\\\\" c:\\t "one \\
@@ -214,6 +270,12 @@ def test_other_commands_reach_the_real_java_unchanged(launcher):
                       ['-jar', QUORUM], ['-cp', QUORUM, 'Other'], ['Other', QUORUM], [QUORUM + 'Test'], ['-m', 'a/b', QUORUM],
                       [launcher.file('-Xmx1g Other'), QUORUM], ['@missing'], ['-cp']):
         launcher.assert_runs(real, *arguments)
+
+
+def test_the_real_java_inherits_no_ignored_signal(launcher):
+    script = launcher.tools / 'java'
+    write_script(script, f'#!/bin/sh\nexec {shutil.which("grep")} SigIgn /proc/self/status\n')
+    assert launcher.run('-version').stdout == launcher.home.run(script).stdout
 
 
 def test_a_variable_selects_the_real_java(launcher):
@@ -250,10 +312,9 @@ def test_a_wrapper_that_runs_the_launcher_again_is_reported(launcher, call):
 # ---- the installation
 
 def test_a_link_finds_the_binaries_and_a_copy_says_why_it_cannot(launcher):
-    other = launcher.home.base / 'other/java/bin/java'
+    other = launcher.home.base / 'other/java/bin/java17'
     other.parent.mkdir(parents=True)
     other.symlink_to(Path('../../..', launcher.java.relative_to(launcher.home.base)))
     assert 'zkcli' in launcher.home.run(other, CLIENT, '--help').stdout
-    other.unlink()
-    shutil.copy(launcher.java, other)
-    assert 'link to the launcher' in launcher.home.run(other, CLIENT, '--help', code=127).stderr
+    copy = shutil.copy(launcher.java, other.parent)
+    assert 'link to the launcher' in launcher.home.run(copy, CLIENT, '--help', code=127).stderr

@@ -20,7 +20,6 @@ BY_PREFIX = {
     ("src/console/page/",): ["pytest tests/console"],
     ("docs/", "README"): ["pytest tests/manual"],
     ("unix/scripts/", "conf/"): ["pytest tests/scripts"],
-    ("unix/java/",): ["pytest tests/scripts/test_java_launcher.py"],
     ("win/", "installer/win/"): ["other run unix/test.sh windows"],
     ("installer/deb/", "installer/archive/", "installer/rpm/", "installer/container/"): ["other run unix/test.sh packages"],
 }
