@@ -150,6 +150,7 @@ static const java_property_t properties[] = {
      NULL},
     {"log4j.configuration* log4j2.configurationFile logback.configurationFile", ZK_LOG_INFO,
      "use the settings log.level and log.format", NULL},
+    {"user.timezone", ZK_LOG_INFO, "set the environment variable TZ", NULL},
 };
 
 /* The row for NAME; NULL if there is none, or NAME is a setting. */

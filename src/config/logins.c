@@ -17,7 +17,7 @@ void zk_config_stamp_take(zk_config_stamp_t *stamp, const char *path, apr_pool_t
     apr_status_t rv;
 
     memset(stamp, 0, sizeof(*stamp));
-    path += strncmp(path, "file:", 5) == 0 ? 5 : *path == '=' ? 1 : 0;
+    path = zk_jaas_location_path(path);
     rv = apr_stat(&info, path, APR_FINFO_IDENT | APR_FINFO_SIZE | APR_FINFO_MTIME, scratch);
     if (rv != APR_SUCCESS && rv != APR_INCOMPLETE)
         return;

@@ -11,6 +11,7 @@
 #include "base/utf8.h"
 #include "config/entries.h"
 #include "config/java_data.h"
+#include "sasl/jaas.h"
 
 /* RAW as it was meant: with one SEPARATOR for each run of backslashes, and two at the start of a
  * share. */
@@ -202,6 +203,8 @@ apr_status_t zk_config_check_path(zk_config_t *config, const char *value,
 
     if (place->raw != NULL && row != NULL && row->type == CONFIG_TYPE_PATH && row->source == CONFIG_EITHER)
         return rv; /* it is checked again as a property */
+    if (strcmp(place->key, "java.security.auth.login.config") == 0)
+        value = zk_jaas_location_path(value);
     if (rv == APR_SUCCESS && *value != '\0' && strchr("~$%", *value) != NULL)
         zk_config_say(config, ZK_LOG_WARN,
                       "%s is relative, because ~ and variables are not expanded: write the full path", value);

@@ -334,8 +334,7 @@ apr_status_t zk_jaas_parse(zk_jaas_t **jaas, const char *name, const char *text,
 
 /* ---- the file ---- */
 
-/* The path in LOCATION, the value of java.security.auth.login.config. */
-static const char *path_of(const char *location)
+const char *zk_jaas_location_path(const char *location)
 {
     if (*location == '=')
         location++;
@@ -348,7 +347,7 @@ static const char *path_of(const char *location)
 apr_status_t zk_jaas_read(zk_jaas_t **jaas, const char *path, zk_jaas_property_t property,
                           void *baton, apr_pool_t *pool, zk_note_t *note)
 {
-    const char *name = path_of(path);
+    const char *name = zk_jaas_location_path(path);
     char *text;
     size_t size;
     apr_status_t rv = zk_file_read(&text, &size, name, FILE_BYTES_MAX, pool, NULL);

@@ -47,6 +47,9 @@ typedef struct zk_jaas_section {
 /* The value of system property NAME, for ${NAME} in values; NULL: there is none. */
 typedef const char *(*zk_jaas_property_t)(void *baton, const char *name);
 
+/* The path in LOCATION, which may begin with "=" and "file:" as in java.security.auth.login.config. */
+const char *zk_jaas_location_path(const char *location);
+
 /* Read the file at PATH, which may begin with "file:" or "=" as in java.security.auth.login.config.
  * Everything lives in POOL.  PROPERTY (NULL: no properties) is asked with BATON.  Where the file is
  * refused, NOTE has file, line, cause and cure. */

@@ -94,10 +94,11 @@ static void options_of_start_scripts_are_reported_without_a_warning(void)
 {
     CU_ASSERT_EQUAL(load_with("-Djava.security.egd=file:/dev/urandom -Djava.security.manager=allow "
                               "-Dcom.sun.management.jmxremote.local.only=false -Djava.rmi.server.hostname=a "
-                              "-Dsun.net.inetaddr.ttl=60 -Dhttp.proxyPassword=secret " V4 "=true",
+                              "-Dsun.net.inetaddr.ttl=60 -Dhttp.proxyPassword=secret "
+                              "-Duser.timezone=GMT+08 " V4 "=true",
                               ""),
                     APR_SUCCESS);
-    CU_ASSERT_EQUAL(config_logged(ZK_LOG_INFO, "has no effect"), 6);
+    CU_ASSERT_EQUAL(config_logged(ZK_LOG_INFO, "has no effect"), 7);
     CU_ASSERT_EQUAL(config_logged(ZK_LOG_INFO, "secret") + config_warnings(), 0);
 }
 

@@ -147,7 +147,24 @@ static void a_relative_path_causes_a_warning(void)
     CU_ASSERT_EQUAL(config_warnings(), 1);
 }
 
+static int relative_warnings_of_jaas(const char *location)
+{
+    config_fresh();
+    zk_config_define(config, "java.security.auth.login.config", location);
+    (void)config_load("");
+    return config_logged(ZK_LOG_WARN, "is relative");
+}
+
+static void the_prefix_of_a_jaas_location_is_no_relative_path(void)
+{
+    CU_ASSERT_EQUAL(relative_warnings_of_jaas("file:/x"), 0);
+    CU_ASSERT_EQUAL(relative_warnings_of_jaas("=/x"), 0);
+    CU_ASSERT_EQUAL(relative_warnings_of_jaas("=file:///x"), 0);
+    CU_ASSERT_EQUAL(relative_warnings_of_jaas("file:x"), 1);
+}
+
 static const zk_test_t tests[] = {
+    {"the prefix of a JAAS location is no relative path", the_prefix_of_a_jaas_location_is_no_relative_path},
     {"single backslashes separate a Windows path", single_backslashes_separate_a_windows_path},
     {"an ambiguous path is rejected", an_ambiguous_path_is_rejected},
     {"a correct path is not changed", a_correct_path_is_not_changed},
