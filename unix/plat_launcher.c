@@ -55,6 +55,11 @@ const char *plat_executable_resolve(const char *path, apr_pool_t *pool)
     return plat_real_path(path, pool);
 }
 
+bool plat_programs_split_arguments(void)
+{
+    return false;
+}
+
 bool plat_output_is_discarded(void)
 {
     struct stat output, null;

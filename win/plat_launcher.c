@@ -15,6 +15,11 @@ const char *plat_executable_resolve(const char *path, apr_pool_t *pool)
     return NULL;
 }
 
+bool plat_programs_split_arguments(void)
+{
+    return true;
+}
+
 bool plat_output_is_discarded(void)
 {
     return false;

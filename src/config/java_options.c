@@ -1,7 +1,8 @@
 /* java_options.c -- reads the options that the environment has for a JVM, and finds the properties among them.
  *
  * Facts: bin/zkServer.sh, bin/zkCli.sh; Kafka's kafka-run-class.sh and zookeeper-server-start.sh; Debian's
- * /etc/zookeeper/conf/environment; java(1), "Command-Line Argument Files". */
+ * /etc/zookeeper/conf/environment; java(1), "Command-Line Argument Files"; Microsoft's "Parsing C command-line
+ * arguments". */
 #include "config/java_options.h"
 
 #include <string.h>
@@ -11,6 +12,7 @@
 
 #include "base/buffer.h"
 #include "base/pasted.h"
+#include "base/plat_launcher.h"
 #include "base/value.h"
 #include "config/config.h"
 
@@ -21,6 +23,7 @@ enum { BOTH = ZK_JAVA_SERVER | ZK_JAVA_CLIENT, FILES_DEEP_MAX = 2 };
 
 typedef enum syntax {
     SYNTAX_SCRIPT, /* white space ends a word, and quotes are characters like others */
+    SYNTAX_BATCH,  /* replaces SYNTAX_SCRIPT on Windows: double quotes keep white space in a word */
     SYNTAX_JVM,    /* quotes keep white space in a word */
     SYNTAX_FILE    /* also comments, and escapes between quotes */
 } syntax_t;
@@ -107,6 +110,33 @@ static const char *copy_word(char *word, const char *at, syntax_t syntax)
     return quote == '\0' || syntax == SYNTAX_FILE ? at : NULL;
 }
 
+/* As copy_word, for SYNTAX_BATCH.  Backslashes are escapes only before a quote, and "" between quotes is a quote. */
+static const char *copy_batch_word(char *word, const char *at)
+{
+    bool is_quoted = false;
+
+    while (*at != '\0' && (is_quoted || strchr(BLANKS, *at) == NULL)) {
+        size_t backslashes = strspn(at, "\\");
+
+        if (at[backslashes] != '"') {
+            for (size_t left = backslashes > 0 ? backslashes : 1; left > 0; left--)
+                *word++ = *at++;
+            continue;
+        }
+        memset(word, '\\', backslashes / 2);
+        word += backslashes / 2;
+        at += backslashes + 1;
+        if (backslashes % 2 == 1)
+            *word++ = '"';
+        else if (is_quoted && *at == '"')
+            *word++ = *at++;
+        else
+            is_quoted = !is_quoted;
+    }
+    *word = '\0';
+    return is_quoted ? NULL : at;
+}
+
 /* The words of TEXT, in POOL; NULL if a quote is not closed. */
 static const apr_array_header_t *split(const char *text, syntax_t syntax, apr_pool_t *pool)
 {
@@ -114,7 +144,7 @@ static const apr_array_header_t *split(const char *text, syntax_t syntax, apr_po
     char *word = apr_palloc(pool, strlen(text) + 1);
 
     for (text = skip_to_word(text, syntax); *text != '\0'; text = skip_to_word(text, syntax)) {
-        text = copy_word(word, text, syntax);
+        text = syntax == SYNTAX_BATCH ? copy_batch_word(word, text) : copy_word(word, text, syntax);
         if (text == NULL)
             return NULL;
         APR_ARRAY_PUSH(words, const char *) = apr_pstrdup(pool, word);
@@ -253,7 +283,8 @@ static apr_status_t take_text(options_reading_t *reading, const char *text, synt
 
 static apr_status_t take_variable(options_reading_t *reading, const char *text, syntax_t syntax)
 {
-    apr_status_t rv = take_text(reading, text, syntax);
+    bool is_batch = syntax == SYNTAX_SCRIPT && plat_programs_split_arguments();
+    apr_status_t rv = take_text(reading, text, is_batch ? SYNTAX_BATCH : syntax);
 
     return rv == APR_SUCCESS ? rv : zk_note_prefix(reading->note, rv, "%s", reading->variable);
 }

@@ -28,7 +28,7 @@ typedef struct zk_java_option {
 apr_status_t zk_java_options_read(apr_array_header_t *options, zk_java_role_t role,
                                   zk_note_t *note);
 
-/* The same for TEXT as the value of VARIABLE, which a script splits at white space. */
+/* The same for TEXT as the value of VARIABLE, which a script puts on the command line. */
 apr_status_t zk_java_options_split(apr_array_header_t *options, const char *text,
                                    const char *variable, zk_note_t *note);
 

@@ -5,6 +5,7 @@
 #include <apr_env.h>
 #include <apr_strings.h>
 
+#include "base/plat_launcher.h"
 #include "config_fixture.h"
 #include "lib/scaling.h"
 #include "lib/texts.h"
@@ -51,14 +52,33 @@ static void each_variable_overrides_those_before_it(void)
         apr_env_delete(names[i], zk_test_pool());
 }
 
-static void only_the_variables_of_a_jvm_have_quotes(void)
+static void the_variables_of_a_jvm_have_quotes(void)
 {
     CU_ASSERT_EQUAL(load_with("JAVA_TOOL_OPTIONS", "-Da=\"b c\" '-Dd=e \"f'"), APR_SUCCESS);
     CU_ASSERT_STRING_EQUAL(property("a"), "b c");
     CU_ASSERT_STRING_EQUAL(property("d"), "e \"f");
-    CU_ASSERT_EQUAL(load_with("KAFKA_OPTS", "-Da=\"b c\""), APR_SUCCESS);
-    CU_ASSERT_STRING_EQUAL(property("a"), "\"b");
-    CU_ASSERT_EQUAL(config_logged(ZK_LOG_INFO, "taken from: KAFKA_OPTS"), 1);
+}
+
+static void the_variables_of_scripts_have_quotes_only_on_windows(void)
+{
+    static const struct {
+        const char *text, *on_unix, *on_windows;
+    } cases[] = {
+        {"-Da=\"b c\"", "\"b", "b c"},
+        {"-Db \"-Da=b\"", "(none)", "b"},
+        {"-Da='b c'", "'b", "'b"},
+        {"-Da=\"\\\\host\\my dir\\\\\"", "\"\\\\host\\my", "\\\\host\\my dir\\"},
+        {"-Da=\\\"b c", "\\\"b", "\"b"},
+        {"-Da=\"b\"\" c\"", "\"b\"\"", "b\" c"},
+    };
+    bool is_windows = plat_programs_split_arguments();
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        CU_ASSERT_EQUAL(load_with("KAFKA_OPTS", cases[i].text), APR_SUCCESS);
+        CU_ASSERT_STRING_EQUAL(property("a"), is_windows ? cases[i].on_windows : cases[i].on_unix);
+        CU_ASSERT_EQUAL(config_logged(ZK_LOG_INFO, "taken from: KAFKA_OPTS"), 1);
+    }
+    CU_ASSERT_EQUAL(load_with("KAFKA_OPTS", "-Da=\"b"), is_windows ? ZK_E_CONFIG : APR_SUCCESS);
 }
 
 static void files_of_options_are_read(void)
@@ -80,7 +100,7 @@ static void what_a_jvm_refuses_ends_the_start(void)
     CU_ASSERT_EQUAL(load_with("JVMFLAGS", "@/none/options"), ZK_E_CONFIG);
     CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "JVMFLAGS: cannot read '/none/options'"));
     CU_ASSERT_EQUAL(load_with("_JAVA_OPTIONS", "-Da='b"), ZK_E_CONFIG);
-    CU_ASSERT_EQUAL(load_with("JVMFLAGS", "\"-Dzookeeper.ssl.keyStore.password=secret\""),
+    CU_ASSERT_EQUAL(load_with("JVMFLAGS", "'-Dzookeeper.ssl.keyStore.password=secret'"),
                     ZK_E_CONFIG);
     CU_ASSERT_PTR_NULL(strstr(note.text, "secret"));
     CU_ASSERT_EQUAL(load_with("JVMFLAGS", "-javaagent:/opt/zookeeper.jar=secret -cp zookeeper.jar"),
@@ -114,7 +134,8 @@ static void long_options_take_linear_time(void)
 static const zk_test_t tests[] = {
     {"long options take linear time", long_options_take_linear_time},
     {"each variable overrides those before it", each_variable_overrides_those_before_it},
-    {"only the variables of a jvm have quotes", only_the_variables_of_a_jvm_have_quotes},
+    {"the variables of a jvm have quotes", the_variables_of_a_jvm_have_quotes},
+    {"the variables of scripts have quotes only on Windows", the_variables_of_scripts_have_quotes_only_on_windows},
     {"files of options are read", files_of_options_are_read},
     {"what a jvm refuses ends the start", what_a_jvm_refuses_ends_the_start},
     {NULL, NULL}};
