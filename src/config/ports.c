@@ -4,6 +4,7 @@
  * if the server cannot run without it, and a warning otherwise.  No name is looked up. */
 #include "config/config_internal.h"
 
+#include <inttypes.h>
 #include <string.h>
 #include <apr_cstr.h>
 #include <apr_strings.h>
@@ -136,8 +137,8 @@ static apr_status_t check_ipv4_only(zk_config_t *config, const own_port_t *ports
         for (int32_t j = 0; j < member->addresses_count; j++)
             if (strchr(member->addresses[j].host, ':') != NULL)
                 zk_config_say(config, ZK_LOG_WARN,
-                              "server.%" APR_INT64_T_FMT " is unreachable at the IPv6 address %s because of "
-                              ZK_PREFER_IPV4_STACK, (apr_int64_t)member->sid, member->addresses[j].host);
+                              "server.%" PRId64 " is unreachable at the IPv6 address %s because of "
+                              ZK_PREFER_IPV4_STACK, member->sid, member->addresses[j].host);
     }
     if (config->client_ipv6_loopback)
         zk_config_say(config, ZK_LOG_INFO, "listenOnIPv6Loopback has no effect because of " ZK_PREFER_IPV4_STACK);
