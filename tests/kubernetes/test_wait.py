@@ -1,5 +1,6 @@
 """Tests when a terminating pod waits for the quorum's sake, what it logs, and what ends the wait."""
 
+import base64
 import shlex
 
 import pytest
@@ -9,6 +10,7 @@ from harness.processes import run
 from harness.server import role_at
 from harness.waiting import PATIENCE, wait_for
 from kubernetes.cluster import API, API_NAME, Cluster
+from kubernetes.kubelet import replace
 from kubernetes.release import SET, Release
 from manual.pages import Page
 
@@ -80,6 +82,17 @@ def test_a_pod_that_is_deleted_by_force_stops_waiting(release):
     assert 'this pod has lost its access to the API' in release.log(2)
     release.hold()
     wait_for(lambda: sum(each.is_ready for each in release.kubelet.pods.values()) == 3, 'three ready pods', 5 * PATIENCE)
+
+
+def test_an_expired_token_does_not_end_the_wait(release):
+    pod = start_waiting(release)
+    token, = (folder / 'token' for folder in pod.volumes.values() if (folder / 'token').exists())
+    header, _, signature = token.read_bytes().split(b'.')
+    claims = base64.urlsafe_b64encode(b'{"aud":["???>>>"],"exp":1700000000}').rstrip(b'=')
+    replace(token, b'.'.join((header, claims, signature)))
+    release.wait_for_log(2, 'the API of Kubernetes cannot be asked')
+    assert 'the token of this pod has expired' in release.log(2)
+    await_next_wait(release, pod)
 
 
 def update_while_pod_0_is_rejected(release):
