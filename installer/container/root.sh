@@ -62,7 +62,8 @@ add_programs() {
     mkdir -p "$root/opt/paddock" "$root/usr/local/bin"
     tar -C "$root/opt/paddock" --strip-components=1 --no-same-owner -xzf "$archive"
     rm -r "$root"/opt/paddock/{manual,share}
-    install -D -m 644 -t "$root/opt/paddock/start" "$here"/start/{{locate,variables,logins,volumes,unread}.sh,variables.txt}
+    install -D -m 644 -t "$root/opt/paddock/start" \
+        "$here"/start/{{locate,variables,logins,volumes,servers,unread,certificate}.sh,variables.txt}
     install "$here/start/docker-entrypoint.sh" "$root"
     install "$here"/start/{curl,gosu,zkserver} "$root/usr/local/bin"
     ln -s zkserver "$root/usr/local/bin/zkcli"

@@ -1,6 +1,7 @@
 """Tests the image in the place of the official one, and with Bitnami's and Confluent's variables."""
 
 import json
+import os
 import re
 import shutil
 import tarfile
@@ -25,6 +26,7 @@ pytestmark = [pytest.mark.packages, pytest.mark.root]
 SOURCE = Path(options.ROOT, 'installer/container')
 GOLDEN = Path(options.TESTS, 'golden/java-3.9')
 SERVERS = 'server.1=zoo1:2888:3888;2181 server.2=zoo2:2888:3888;2181 server.3=zoo3:2888:3888;2181'
+NO_VOTE = 'version-2/paddock.novote'
 OWN_FILE = 'dataDir=/data\nclientPort=2181\ntickTime=1500\n'
 SHOW = ['sh', '-c', 'cat "${ZOOCFG:-/conf/zoo.cfg}"; echo "myid=$(cat "$ZOO_DATA_DIR/myid")"']
 
@@ -230,18 +232,6 @@ def test_any_user_runs_it_on_a_read_only_root_and_other_variables_count(containe
     assert zoo.exec('zkserver', 'ready') == 'ready: standalone on localhost:2191\n'
 
 
-@pytest.mark.long
-@pytest.mark.parametrize('read_only', [False, True])
-def test_a_list_that_was_changed_outlives_a_restart(container, read_only):
-    zoo = container({'ZOO_STANDALONE_ENABLED': 'false', 'ZOO_MY_ID': 7, 'ZOO_RECONFIG_ENABLED': 'yes',
-                     'ZOO_CFG_EXTRA': 'skipACL=yes clientPort=2181 clientPortAddress=0.0.0.0'},
-                    read_only=read_only).start()
-    observer = 'server.8=zoo2:2888:3888:observer;0.0.0.0:2181'
-    zoo.exec('zkcli', 'reconfig', '-add', observer)
-    assert zoo.stop() == 0
-    assert observer in four_letter(2181, 'conf', host=zoo.start().host)
-
-
 def test_a_mounted_file_counts_and_the_variables_beside_it_are_named(container):
     text = '\ufeff' + OWN_FILE.replace('\n', '\r\n')
     file = volume(files={'zoo.cfg': text}) / 'zoo.cfg'
@@ -343,6 +333,90 @@ def test_new_defaults_keep_the_server_list_of_an_earlier_image(container):
     keys = keys_of(zoo.finish())
     assert (keys['dynamicConfigFile'], keys['tickTime']) == ('/data/list', '3000')
     assert 'autopurge.purgeInterval' not in keys
+
+
+# ---- the server list
+
+RECONFIG = {'ZOO_STANDALONE_ENABLED': 'false', 'ZOO_RECONFIG_ENABLED': 'yes', 'ZOO_CFG_EXTRA': 'skipACL=yes'}
+OBSERVER = 'server.8=zoo3:2888:3888:observer;0.0.0.0:2181'
+
+
+def has_observer(zoo):
+    return OBSERVER in four_letter(2181, 'conf', host=zoo.start().host)
+
+
+def empty_dir():
+    path = volume() / 'kubernetes.io~empty-dir/conf'
+    path.mkdir(parents=True)
+    path.chmod(0o777)
+    return path
+
+
+@pytest.mark.parametrize('conf', ['in the container', 'read-only', 'emptyDir'])
+def test_a_changed_list_outlives_the_container_until_the_variables_have_another_list(container, conf):
+    data = volume()
+
+    def new(variables):
+        return container({**RECONFIG, 'ZOO_MY_ID': 7, 'ZOO_PORT': 2181, **variables}, read_only=conf == 'read-only',
+                         mounts={'/data': data, **({'/conf': empty_dir()} if conf == 'emptyDir' else {})})
+
+    zoo = new({}).start()
+    zoo.exec('zkcli', 'reconfig', '-add', OBSERVER, '-add', 'server.7=localhost:2888:3888;2181')
+    assert zoo.stop() == 0
+    container(command=['true'], mounts={'/data': data}).finish()
+    others = {'ZOO_TICK_TIME': 1500, 'ZOO_RECONFIG_ENABLED': 'no'}
+    for zoo, expected in (zoo, True), (new(others), True), (new({'ZOO_SERVERS': 'server.7=zoo1:2888:3888'}), False):
+        assert has_observer(zoo) == expected
+        assert zoo.exec('zkserver', 'ready').startswith('ready: leader')
+        assert zoo.stop() == 0
+
+
+def test_a_volume_at_conf_keeps_the_list_itself(container):
+    conf = volume(mode=0o777)
+    zoo = container(RECONFIG, mounts={'/conf': conf}).start()
+    zoo.exec('zkcli', 'reconfig', '-add', OBSERVER)
+    assert zoo.stop() == 0
+    assert has_observer(container(RECONFIG, mounts={'/conf': conf}))
+
+
+def test_reconfig_keeps_passwords_off_the_data_volume_and_zoo_cfg_in_conf(container, authority):
+    zoo = container({**RECONFIG, 'ZOO_ENABLE_AUTH': 'yes', 'ZOO_CLIENT_USER': 'ann', 'ZOO_CLIENT_PASSWORD': 'hush-hush',
+                     'ZOO_CFG_SASLAuthenticationProvider_superPassword': 'hush-super',
+                     'ZOO_TLS_CLIENT_ENABLE': 'yes', 'ZOO_TLS_CLIENT_KEYSTORE_FILE': '/tls/server.p12',
+                     'ZOO_TLS_CLIENT_KEYSTORE_PASSWORD': '\\u%04x%s' % (ord(PASSWORD[0]), PASSWORD[1:]),
+                     'ZOO_TLS_CLIENT_TRUSTSTORE_FILE': '/tls/ca.pem'}, mounts={'/tls': authority.home}).start()
+    zoo.exec('zkCli.sh', 'reconfig', '-add', OBSERVER)
+    assert 'Mode: leader' in zoo.exec('zkServer.sh', 'status', '/conf/zoo.cfg')
+    zoo.exec('grep', '-r', '-e', 'hush-', '-e', PASSWORD[1:], '/data', code=1)
+    zoo.port = 3181
+    create(zoo, '/a', tls=authority.context('server'), login=('super', 'hush-super'))
+
+
+def test_the_new_container_of_a_removed_server_starts_without_a_vote(container):
+    variables = {**RECONFIG, 'ZOO_SERVERS': SERVERS.rpartition(' ')[0]}
+    one, two = start_ensemble([container({**variables, 'ZOO_MY_ID': n}, number=n) for n in (1, 2)])
+    one.exec('zkcli', 'reconfig', '-remove', '2')
+    wait_for(lambda: 'server.2' not in two.exec('sh', '-c', 'cat $(sed -n s/^dynamicConfigFile=//p /conf/zoo.cfg)'),
+             'the saved list')
+    assert [two.stop(), one.stop()] == [0, 0]
+    two = container(variables, mounts=two.mounts, number=2).launch()
+    wait_for(lambda: two.role() or is_listening(2181, two.host), 'the new container')
+    assert (two.mounts['/data'] / NO_VOTE).exists()
+    create(one.start(), '/a')
+
+
+@pytest.mark.parametrize('line, variables, myid, waits', [
+    ('server.1=zoo1:2888:3888', {'ZOO_MY_ID': 2}, '', True),
+    ('server.1=zoo1:2888:3888;0.0.0.0:2181', {}, '2\n', True),
+    ('server.1=zoo3:2888:3888;zoo1:2181', {'ZOO_MY_ID': 2, 'ZOO_PORT': 2182}, '', True),
+    ('server.1=zoo1:2888:3888;2182', {'ZOO_MY_ID': 2}, '', False),
+    ('server.1=zoo1:2888:3888', {'ZOO_MY_ID': 2, 'ZOO_PORT': 2182}, '', False),
+], ids=['same port', 'mounted myid', 'client address', 'unrelated server', 'unrelated server, and no port in the list'])
+def test_a_new_server_has_no_vote_while_a_listed_one_runs_standalone(container, line, variables, myid, waits):
+    container().start()
+    data = volume(files={'myid': myid})
+    container({'ZOO_SERVERS': line + ' server.2=zoo2:2888:3888', **variables}, ['true'], {'/data': data}, number=2).finish()
+    assert (data / NO_VOTE).exists() == waits
 
 
 # ---- variables
@@ -534,6 +608,51 @@ def test_the_volume_of_another_image_is_used_where_it_is(container, folder, path
     assert zoo.stop() == 0
     (zoo.mounts['/data'] / 'version-2').mkdir()
     assert 'both /data and %s/data have data' % path in zoo.finish(3)
+
+
+LAYOUTS = {'official': ('/data', '/datalog'), 'bitnami': ('/bitnami/zookeeper/data',) * 2,
+           'confluent': ('/var/lib/zookeeper/data', '/var/lib/zookeeper/log')}
+
+
+def volumes_of(layout, folder):
+    """The mounts of that image with ZooKeeper's files, and an empty volume at /other."""
+    unpack(GOLDEN / 'quorum1.tar.gz', folder)
+    mounts = {path: volume() for path in (*LAYOUTS[layout], '/other')}
+    for name, path in zip(('/data', '/datalog'), LAYOUTS[layout]):
+        shutil.copytree(folder + name, mounts[path], dirs_exist_ok=True)
+    return mounts
+
+
+@pytest.mark.parametrize('layout, variables', [
+    ('bitnami', {'ZOO_DATA_DIR': '/bitnami/zookeeper'}), ('bitnami', {'ZOO_DATA_LOG_DIR': '/other'}),
+    ('confluent', {'ZOO_DATA_DIR': '/other', 'ZOO_DATA_LOG_DIR': '/other'}), ('confluent', {'ZOO_DATA_LOG_DIR': ''}),
+    ('confluent', {'ZOO_DATA_LOG_DIR': '/var/lib/zookeeper/data'})], ids=str)
+def test_the_files_are_used_where_they_are_if_the_previous_image_ignored_a_variable(container, folder, layout, variables):
+    zoo = container(variables, mounts=volumes_of(layout, folder)).start()
+    assert 'Zxid: 0x200000005' in four_letter(2181, 'srvr', host=zoo.host)
+    assert re.search('warning: .* is not (applied|used)', zoo.log())
+
+
+@pytest.mark.parametrize('layout, variables', [
+    ('official', {'ZOO_CFG_dataDir': '/other'}), ('official', {'ZOO_CFG_dataLogDir': '/data'}),
+    ('bitnami', {'ZOO_CFG_EXTRA': 'dataDir=/other'}), ('bitnami', {'ZOO_CONF_DIR': '/own'}),
+    ('confluent', {'ZOO_CFG_dataDir': '/other'}), ('confluent', {'ZOO_CFG_EXTRA': 'dataLogDir=/var/lib/zookeeper/data'})],
+    ids=str)
+def test_a_setting_that_would_hide_files_prevents_the_start(container, folder, layout, variables):
+    own = volume(files={'zoo.cfg': 'dataDir=/other\nclientPort=2181\n'})
+    zoo = container(variables, mounts={**volumes_of(layout, folder), '/own': own})
+    for _ in range(2):
+        assert 'the previous image may have ignored that setting' in zoo.finish(3)
+
+
+def test_older_files_do_not_hide_newer_ones(container, folder):
+    mounts = volumes_of('bitnami', folder)
+    shutil.copytree(mounts['/bitnami/zookeeper/data'], mounts['/other'], dirs_exist_ok=True)
+    zoo = container({'ZOO_DATA_DIR': '/other'}, ['true'], mounts)
+    for older, seconds, code in ('/other', 2000, 3), ('/bitnami/zookeeper/data', 1000, 0):
+        for file in mounts[older].glob('version-2/*'):
+            os.utime(file, (seconds, seconds))
+        zoo.finish(code)
 
 
 def test_the_logs_stay_on_bitnamis_volume_when_a_variable_names_it(container):

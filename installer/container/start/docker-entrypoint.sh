@@ -12,10 +12,12 @@ case ${1##*/} in zkCli.sh | zkcli | zktool | touch) exec "$@" ;; esac
 . /opt/paddock/start/variables.sh
 . /opt/paddock/start/logins.sh
 . /opt/paddock/start/volumes.sh
+. /opt/paddock/start/servers.sh
 . /opt/paddock/start/unread.sh
 user=zookeeper
 heading='# Written by docker-entrypoint.sh from the variables of the container.'
 declare -A in_file=() # the values of an existing zoo.cfg, by key
+declare -A left_out=([myid]=yes [jute.maxbuffer]=yes) # keys that the server gets in another way
 setting_form='^([^#!=:[:space:]]+)([[:space:]]*[=:]|[[:space:]])[[:space:]]*(.*[^[:space:]])?'
 
 fail() { # CODE MESSAGE
@@ -48,8 +50,9 @@ find_config() { # COMMAND...
         before=$word
     done
     [[ ! ${2:-} =~ ^[0-9]+$ ]] || named=/dev/null # a port and a data directory
-    config=${named:-zoo.cfg} config_dir=$folder spare=
+    config=${named:-zoo.cfg} config_dir=$folder spare='' link=
     [[ $config = */* ]] || config=$folder/$config
+    [[ $(readlink "$config") != */paddock-conf/zoo.cfg ]] || rm -f "$config" # place_config decides again
     [[ -e $config ]] || { mkdir -p "${config%/*}" 2>/dev/null && [[ -w ${config%/*} ]]; } || [[ $named ]] ||
         config=$ZOO_DATA_DIR/paddock-conf/zoo.cfg spare=yes
 }
@@ -101,27 +104,25 @@ write() { # PATH UMASK TEXT
         mv -f "$1.new" "$1") || fail 3 "user $EUID cannot write $1: mount a volume there that this user may write to"
 }
 
-# The server changes zoo.cfg when its list changes.  So one beside the data is replaced only for other variables, as one
-# in /conf is with its container.  Settings whose defaults depend on the image or the mounts are updated in place.
+# A zoo.cfg beside the data outlives the container, so it is updated at each start.
 write_config() {
-    local key text=$heading$'\n' mask=022
-    local defaults='^(dataLogDir|tickTime|initLimit|syncLimit|autopurge.purgeInterval)='
+    local key saved text=$heading$'\n' mask=022
     for key in "${keys[@]}"; do
-        [[ $key = myid || $key = jute.maxbuffer ]] || text+=$key=${value[$key]}$'\n'
+        [[ ${left_out[$key]:-} ]] || text+=$key=${value[$key]}$'\n'
         [[ ! ${key,,} =~ password$|digest$ ]] || mask=077
     done
-    [[ ! -f $config || ! -r $config.first || $(<"$config.first")$'\n' != "$text" ]] || return 0
-    if [[ -r $config && -r $config.first &&
-        $(grep -vE "$defaults" "$config.first") = "$(grep -vE "$defaults" <<<"$text")" ]]; then
-        write "$config" $mask "$(grep -vE "$defaults" "$config" && grep -E "$defaults" <<<"$text")"$'\n'
+    if [[ $spare ]]; then
+        saved=$(with_saved_list "$text") || exit
+        [[ -r $config && $(<"$config") = "$saved" ]] || write "$config" $mask "$saved"$'\n'
+        [[ -r $config.first && $(<"$config.first")$'\n' = "$text" ]] || write "$config.first" $mask "$text"
     else
         write "$config" $mask "$text"
     fi
-    [[ -z $spare ]] || write "$config.first" $mask "$text"
+    [[ -z $link ]] || ln -s "$config" "$link" || fail 3 "user $EUID cannot write $link"
 }
 
 write_logins() {
-    local client=${config%/*}/client-of-variables.jaas
+    local client=${jaas%/*}/client-of-variables.jaas
     [[ -z $server_jaas ]] || write "$jaas" 077 "$server_jaas"
     [[ -z $client_jaas ]] || write "$client" 077 "$client_jaas"
     [[ $client_jaas || ! -e $client ]] || rm -f "$client"
@@ -173,11 +174,15 @@ id=${value[myid]:-1}
 [[ -z ${value[jute.maxbuffer]:-} ]] || define jute.maxbuffer "${value[jute.maxbuffer]}"
 if [[ -e $config && -z $spare ]]; then
     compare_with_file
+    refuse_hidden_files "${in_file[dataDir]:-}" "${in_file[dataLogDir]:-}"
     require_logs "${in_file[dataDir]:-}" "${in_file[dataLogDir]:-}"
 elif [[ -z $refused ]]; then
     place_logs
     put_defaults "$id"
+    refuse_hidden_files "${value[dataDir]}" "${value[dataLogDir]:-}" "$ZOO_DATA_DIR" "${ZOO_DATA_LOG_DIR:-}" \
+        "${ZOO_CFG_dataDir:-}" "${ZOO_CFG_dataLogDir:-}"
     check_logs
+    place_config
     write_config
 fi
 [[ -z $refused ]] || exit 2
@@ -187,7 +192,13 @@ report_unmounted dataDir "${in_file[dataDir]:-}"
 report_unmounted dataLogDir "${in_file[dataLogDir]:-}"
 write_logins
 write_id
+await_standalone
 check_stores "$@"
 open_admin_server
 [[ -z $spare ]] || export ZOOCFG=$config
-exec "$@"
+command=()
+for word; do # the server would replace the link
+    [[ -z $link || ! $word -ef $link ]] || word=$config
+    command+=("$word")
+done
+exec "${command[@]}"

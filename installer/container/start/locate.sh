@@ -1,8 +1,8 @@
 #!/bin/sh
 # locate.sh -- finds the configuration of the container; the entry point, zkEnv.sh and the commands in PATH read it.
 #
-# Where /conf cannot be written, the entry point writes into a folder beside the data.  A process of `docker exec` has
-# none of the variables that the entry point sets, and looks there itself.
+# Where /conf cannot be written, the entry point writes into a folder beside the data; for `reconfig` it also links to
+# that file.  A process of `docker exec` has none of the variables that the entry point sets, and looks there itself.
 [ "${ZOOCFGDIR:-/conf}" != /conf ] || export ZOOCFGDIR="${ZOO_CONF_DIR:-/conf}"
 if [ "$ZOOCFGDIR" = /conf ] && [ ! -e /conf/zoo.cfg ] && [ -e /opt/bitnami/zookeeper/conf/zoo.cfg ]; then
     export ZOOCFGDIR=/opt/bitnami/zookeeper/conf # chosen by /run.sh
@@ -15,6 +15,9 @@ if [ -z "${ZOOCFG:-}" ] && [ ! -e "$ZOOCFGDIR/zoo.cfg" ]; then
             export ZOOCFG="$paddock_written/zoo.cfg"
         fi
     done
+elif [ -z "${ZOOCFG:-}" ] && [ -L "$ZOOCFGDIR/zoo.cfg" ]; then
+    paddock_target=$(readlink "$ZOOCFGDIR/zoo.cfg")
+    case $paddock_target in */paddock-conf/zoo.cfg) export ZOOCFG="$paddock_target" ;; esac
 fi
 paddock_login=$paddock_written/client-of-variables.jaas
 [ ! -r "$paddock_login" ] ||

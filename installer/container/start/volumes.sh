@@ -6,6 +6,7 @@
 
 readonly CONTAINER=0 ANONYMOUS=1 MOUNTED=2 # kinds of storage, from the shortest lifetime to the longest
 declare -A storage=()                      # the kind, by mount point
+declare -A is_temporary=()                 # by mount point: an emptyDir of Kubernetes, or a tmpfs
 has_volumes=                               # the user has mounted a writable directory
 
 has_data() { [[ -d $1/version-2 ]]; }
@@ -13,10 +14,11 @@ has_file() { compgen -G "$1/version-2/$2.*" >/dev/null; } # DIRECTORY KIND
 
 # Docker, Podman and containerd name an anonymous volume with 64 hexadecimal digits.
 read_mounts() {
-    local source target options
+    local source target options rest
     [[ -r /proc/self/mountinfo ]] || return 0
-    while read -r _ _ _ source target options _; do
+    while read -r _ _ _ source target options rest; do
         printf -v target %b "${target//\\/\\0}"
+        [[ $source != */kubernetes.io~empty-dir/* && $rest != *'- tmpfs '* ]] || is_temporary[$target]=yes
         if [[ $source =~ /[0-9a-f]{64}/_data$|/volumes/[0-9a-f]{64}$ ]]; then
             storage[$target]=$ANONYMOUS
         elif [[ $target != / ]]; then
@@ -41,10 +43,18 @@ is_mounted() { [[ $(storage_of "$1") = "$MOUNTED" ]]; }
 
 # Use the data directory of Bitnami's or Confluent's image if it has data, or is stored at least as safely as /data.
 find_volumes() {
-    local bitnami=/bitnami/zookeeper/data confluent=/var/lib/zookeeper data=/data log=''
+    local bitnami=/bitnami/zookeeper/data confluent=/var/lib/zookeeper data=/data log='' other
     read_mounts
     export ZOO_DATA_DIR=${ZOO_DATA_DIR:-/data}
     [[ ${ZOO_CFG_EXTRA:-} != *dataDir* ]] || return 0
+    # Those two images ignore this variable.
+    if [[ $ZOO_DATA_DIR != /data ]] && ! has_file "$ZOO_DATA_DIR" snapshot; then
+        for other in $bitnami $confluent/data; do
+            [[ ! $other -ef $ZOO_DATA_DIR ]] && has_file "$other" snapshot || continue
+            warn "ZOO_DATA_DIR is not applied: the data is in $other/version-2"
+            ZOO_DATA_DIR=/data && break
+        done
+    fi
     if [[ $ZOO_DATA_DIR != /data ]]; then
         data=${ZOO_DATA_DIR%/}
     elif has_data $bitnami; then
@@ -68,6 +78,10 @@ find_volumes() {
     elif [[ $data = "$confluent/data" && -d $confluent ]]; then
         # Without a volume for Confluent's logs they are safer beside the snapshots than in the container.
         [[ ! -d $confluent/log && -d $data ]] || log=$confluent/log
+        if has_file $confluent/log log && ! has_file "${ZOO_DATA_LOG_DIR:-$data}" log; then
+            [[ ${ZOO_DATA_LOG_DIR:-} = /datalog ]] || warn "ZOO_DATA_LOG_DIR is not applied: the logs are in $log"
+            ZOO_DATA_LOG_DIR=$log
+        fi
     else
         # Key stores below /bitnami are often readable only by that image's user.
         if [[ $data = /data && -d /bitnami ]]; then
@@ -81,15 +95,44 @@ find_volumes() {
 
 # Store the transaction logs with the snapshots if they are there already, or if only the snapshots have a volume.
 place_logs() {
-    local data=${value[dataDir]:-$ZOO_DATA_DIR}
-    [[ ${ZOO_DATA_LOG_DIR:-} = /datalog && -z ${value[dataLogDir]:-} ]] && ! has_file /datalog log || return 0
+    local data=${value[dataDir]:-$ZOO_DATA_DIR} log=${ZOO_DATA_LOG_DIR:-}
+    [[ $log && -z ${value[dataLogDir]:-} ]] && ! has_file "$log" log || return 0
     if has_file "$data" log; then
         ZOO_DATA_LOG_DIR=
-        ! is_mounted /datalog || warn "/datalog is not used: the transaction logs are in $data/version-2"
-    elif is_mounted "$data" && ! is_mounted /datalog; then
+        { [[ $log = /datalog ]] && ! is_mounted /datalog; } ||
+            warn "$log is not used: the transaction logs are in $data/version-2"
+    elif [[ $log = /datalog ]] && is_mounted "$data" && ! is_mounted /datalog; then
         require_logs "$data" /datalog
         ZOO_DATA_LOG_DIR=
     fi
+}
+
+# Prints the path of the file of this kind that was written last, or nothing.
+newest_file() { # DIRECTORY KIND
+    local file newest=
+    while read -r file; do
+        [[ ! $file -nt $newest ]] || newest=$file
+    done <<<"$(compgen -G "$1/version-2/$2.*")"
+    echo "$newest"
+}
+
+require_newest() { # KIND SETTING DIRECTORY OTHER_DIRECTORY...
+    local other newest
+    newest=$(newest_file "$3" "$1")
+    for other in "${@:4}"; do
+        [[ -z $other || ! $(newest_file "$other" "$1") -nt $newest ]] ||
+            fail 3 "$2 is $3, but $other has newer ${1}s, so the previous image may have ignored that setting: set $2\
+ to $other, or move $other/version-2 away"
+    done
+}
+
+# Each image ignores some sources of these two settings.  Refuse to start if the last server wrote to the directories of
+# Bitnami's or Confluent's image, or to another directory that the arguments name.  Paddock tracks its own logs.
+refuse_hidden_files() { # DATA_DIRECTORY LOG_DIRECTORY OTHER_DIRECTORY...
+    local -a others=(/bitnami/zookeeper/data /var/lib/zookeeper/{data,log} "${@:3}")
+    [[ $1 ]] || return 0
+    require_newest snapshot dataDir "$1" "${others[@]}"
+    has_file "$1" paddock || require_newest log dataLogDir "${2:-$1}" "$1" "${others[@]}"
 }
 
 # True for another server's snapshots without logs.  Paddock detects the loss of its own logs.
