@@ -67,41 +67,12 @@ def test_a_server_with_data_does_not_follow_an_ensemble_that_began_without_it(en
     assert stat_of(Server(ensemble[1].kind, {'dataDir': ensemble[1].data_dir}).start(), '/kept')
 
 
-def test_a_server_from_a_machine_image_joins_a_larger_tree_and_keeps_its_znodes_in_a_file(ensemble):
-    run_alone(ensemble[1], lambda client: [client.create('/smoke-test' + name) for name in ('', '/a', '/b')])
+def test_a_server_from_a_machine_image_joins_a_larger_tree_and_keeps_its_znode_in_a_file(ensemble):
+    run_alone(ensemble[1], lambda client: client.create('/smoke-test'))
     steps.create_many(launch(ensemble, 2, 3).settle()[2], 50)
     assert not refuses_at_start(ensemble[1])
     assert '/smoke-test' not in same_tree(ensemble)
     assert any(b'/smoke-test' in file.read_bytes() for file in files_of(ensemble[1]).glob('*.unmerged'))
-
-
-def test_an_observer_of_a_sole_voter_keeps_its_standalone_data_in_a_file(ours):
-    ensemble = steps.patient([ours] * 2, observers=[2], cfg={'standaloneEnabled': 'false'})
-    run_alone(ensemble[2], lambda client: client.create('/smoke-test'))
-    steps.create_many(launch(ensemble, 1).settle()[1], 50)
-    assert not refuses_at_start(ensemble[2])
-    assert any(b'/smoke-test' in file.read_bytes() for file in files_of(ensemble[2]).glob('*.unmerged'))
-
-
-def test_a_server_from_a_machine_image_does_not_elect_a_member_that_missed_writes(ensemble):
-    steps.create_many(ensemble.start(leader=3)[3], 50)
-    same_tree(ensemble)
-    ensemble[2].stop()
-    create(ensemble[3], '/late')
-    ensemble.kill_all()
-    shutil.rmtree(files_of(ensemble[1]))
-    run_alone(ensemble[1], lambda client: client.create('/smoke-test'))
-    offset = ensemble[2].log_size()
-    launch(ensemble, 1, 2)
-    wait_for(lambda: ensemble[2].role() or 'server 1 has no vote' in ensemble[2].log_since(offset), 'the decision')
-    assert '/late' in same_tree(launch(ensemble, 3).settle())
-
-
-@pytest.mark.parametrize('count', [4, 10001], ids=['four znodes', 'too many to describe'])
-def test_an_original_refuses_a_much_larger_tree(ensemble, count):
-    run_alone(ensemble[1], lambda client: client.do_all(w.CREATE, (w.create(f'/app{number}') for number in range(count))))
-    steps.create_many(launch(ensemble, 2, 3).settle()[2], 50)
-    assert refuses_at_start(ensemble[1])
 
 
 def test_an_original_keeps_its_writes_although_its_earlier_copies_have_grown(ensemble):

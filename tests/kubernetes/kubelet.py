@@ -44,7 +44,7 @@ class Container:
         self.pod, self.spec = pod, spec
         self.log_path = pod.kubelet.home / ('%s.%s.log' % (pod.name, spec['name']))
         self.is_rclone = '/rclone/rclone:' in spec['image']
-        self.env = {'PATH': '/usr/local/bin:/usr/bin' if self.is_rclone else PROGRAMS + ':/usr/bin'}
+        self.env = {'PATH': '/usr/local/bin:/usr/bin' if self.is_rclone else PROGRAMS + ':/usr/bin', **pod.kubelet.env}
         for variable in spec.get('env', ()):
             self.env[variable['name']] = self._value(variable)
         self.start()
@@ -57,7 +57,7 @@ class Container:
             return self.pod.metadata['labels'][label[1]] if label else self.pod.metadata[field]
         if 'secretKeyRef' in source:
             return self.pod.files_of('secrets', source['secretKeyRef']['name'])[source['secretKeyRef']['key']].decode()
-        return re.sub(r'\$\((\w+)\)', lambda found: self.env.get(found[1], found[0]), variable['value'])
+        return re.sub(r'\$\((\w+)\)', lambda found: self.env.get(found[1], found[0]), variable.get('value', ''))
 
     def wrap(self, command):
         """The words that run COMMAND with the root, volumes, user and variables of this container."""
@@ -87,6 +87,8 @@ class Container:
 
     def _passes(self, name):
         probe = self.spec[name]
+        if 'exec' in probe:
+            return processes.run(*self.wrap(probe['exec']['command']), code=None).returncode == 0
         port = probe['httpGet']['port']
         port = next((each['containerPort'] for each in self.spec.get('ports', ()) if each['name'] == port), port)
         with contextlib.closing(http.client.HTTPConnection(self.pod.address, port, probe['timeoutSeconds'])) as link:
@@ -307,6 +309,7 @@ class Kubelet(threading.Thread):
     held     names of pods that are not started
     faults   containers that have ended by themselves, and hooks that have failed
     hooks    (pod, what its log has gained) for each preStop
+    image    the mounts of the image, as arguments of container.sh; `env` has its variables
     bundle   the Path of the CA bundle in rclone's image
     """
 
@@ -315,7 +318,7 @@ class Kubelet(threading.Thread):
         self.cluster, self.namespace, self.path = cluster, namespace, '/api/v1/namespaces/' + namespace
         self.home = Path(cleanup.folder())
         self.pods, self.jobs, self.held, self.faults, self.hooks = {}, {}, set(), [], []
-        self.hidden = {}
+        self.hidden, self.env = {}, {}
         self.names, self.lock, self.halt = {API_NAME: API}, threading.Lock(), threading.Event()
         self._make_root(build)
         self._register_node()

@@ -9,7 +9,9 @@ import pytest
 
 from conformance.golden_files import unpack
 from harness import options
+from harness.certificates import Authority
 from harness.client import Client
+from harness.ensemble import PATIENT_LEADER
 from harness.network import Hosts
 from harness.processes import run, wait_for_exit
 from harness.server import four_letter
@@ -21,28 +23,30 @@ pytestmark = [pytest.mark.packages, pytest.mark.root]
 USER = 1001
 DATA, CONF = '/bitnami/zookeeper', '/opt/bitnami/zookeeper/conf'
 PROBE = ['/bin/bash', '-ec', 'ZOO_HC_TIMEOUT=%d /opt/bitnami/scripts/zookeeper/healthcheck.sh']
-DEFAULTS = {'BITNAMI_DEBUG': 'false', 'ZOO_DATA_LOG_DIR': '', 'ZOO_SERVER_ID': 1, 'ZOO_SERVERS': 'zoo1:2888:3888::1 ',
+DEFAULTS = {'BITNAMI_DEBUG': 'false', 'ZOO_DATA_LOG_DIR': '', 'ZOO_SERVERS': 'zoo1:2888:3888::1 ',
             'ZOO_4LW_COMMANDS_WHITELIST': 'srvr, mntr, ruok', 'ZOO_ENABLE_AUTH': 'no', 'ZOO_LOG_LEVEL': 'ERROR',
             'ALLOW_ANONYMOUS_LOGIN': 'yes'}
 SASL = {'ZOO_ENABLE_AUTH': 'yes', 'ALLOW_ANONYMOUS_LOGIN': 'no', 'ZOO_CLIENT_USER': 'ann', 'ZOO_SERVER_USERS': 'ann',
         'ZOO_CLIENT_PASSWORD': 'hush-hush', 'ZOO_SERVER_PASSWORDS': 'hush-hush'}
+THREE = {'ZOO_SERVERS': 'zoo1:2888:3888::1 zoo2:2888:3888::2 zoo3:2888:3888::3 ', **PATIENT_LEADER}
 OWN_FILE = 'dataDir=/bitnami/zookeeper/data\nclientPort=2000\n'
 
 
 @pytest.fixture(scope='module')
 def pod(image_layout):
     """Makes a Container as the chart does: its command replaces the entry point, and its root is read-only."""
-    image, hosts = Image(image_layout), Hosts(2)
+    image, hosts = Image(image_layout), Hosts(3)
     image.config['Entrypoint'] = []
 
-    def make(variables=None, mounts=None, command=('/entrypoint.sh', '/run.sh')):
+    def make(variables=None, mounts=None, command=('/entrypoint.sh', '/run.sh'), number=1):
         volumes = {path: volume(USER) for path in (DATA, CONF, '/opt/bitnami/zookeeper/logs', '/tmp')}
         volumes.update(mounts or {})
         for path, source in volumes.items():
             parent, name = os.path.split(path)
             if parent in volumes:  # a mount point inside another volume
                 (volumes[parent] / name).mkdir() if source.is_dir() else (volumes[parent] / name).touch()
-        return Container(image, hosts, {**DEFAULTS, **(variables or {})}, list(command), volumes, user=USER, read_only=True)
+        return Container(image, hosts, {**DEFAULTS, 'ZOO_SERVER_ID': number, **(variables or {})}, list(command), volumes,
+                         user=USER, read_only=True, number=number)
     return make
 
 
@@ -76,6 +80,49 @@ def test_the_probe_succeeds_without_a_quorum_and_fails_for_a_hung_server(pod):
     assert zoo.role() is None
     os.kill(zoo.pid, signal.SIGSTOP)
     assert 'did not respond within 1 s' in probe(zoo, code=1, seconds=1)
+
+
+@pytest.mark.parametrize('host, variables, code', [
+    ('other', {}, 1), ('zoo1', {}, 0), ('other', {'ZOO_CFG_ssl_quorum_hostnameVerification': 'false'}, 0),
+    ('other', {'ZOO_CFG_portUnification': 'true', 'ZOO_TLS_QUORUM_ENABLE': 'no'}, 0)], ids=str)
+def test_the_probe_fails_if_the_certificate_prevents_joining(pod, host, variables, code):
+    authority = Authority(volume())
+    authority.issue('server', '/CN=zoo', 'DNS:' + host)
+    run('chmod', '-R', 'a+rX', authority.home)
+    zoo = pod({**THREE, 'ZOO_TLS_QUORUM_ENABLE': 'yes', 'ZOO_CFG_ssl_quorum_keyStore_location': '/tls/server.pem',
+               'ZOO_CFG_ssl_quorum_trustStore_location': '/tls/ca.pem', **variables}, {'/tls': authority.home}).launch()
+    wait_for(lambda: four_letter(2181, 'ruok', host=zoo.host), 'the client port', ignore=OSError)
+    assert ('is for other, and not for zoo1' in probe(zoo, code)) == bool(code)
+
+
+def test_the_probe_fails_for_a_server_that_refuses_its_leader(pod):
+    first = pod().start()
+    for number in range(20):
+        Client(first).create('/old%d' % number)
+    assert first.stop() == 0
+    for other in [pod(THREE, number=number).launch() for number in (2, 3)]:
+        other.wait_until_serving()
+    first = pod(THREE, {DATA: first.mounts[DATA]}).launch()
+    wait_for(lambda: 'refuses' in four_letter(2181, 'ruok', host=first.host), 'the refusal', ignore=OSError)
+    assert 'refuses to follow its leader' in probe(first, code=1)
+
+
+@pytest.mark.parametrize('has_volume', [True, False])
+def test_an_unused_server_grows_to_three(pod, has_volume):
+    first = pod().start()
+    others = [pod(THREE, number=number).launch() for number in (2, 3)]
+    for other in others:
+        wait_for(lambda: four_letter(2181, 'ruok', host=other.host), 'the client port', ignore=OSError)
+        assert 'server.1 runs standalone' in other.log()
+    assert first.stop() == 0
+    for member in pod(THREE, {DATA: first.mounts[DATA]} if has_volume else {}).launch(), *others:
+        member.wait_until_serving()
+
+
+def test_a_client_password_without_a_user_causes_a_warning(pod):
+    zoo = pod({**SASL, 'ZOO_CLIENT_USER': ''}).start()
+    Client(zoo, login=('ann', 'hush-hush')).create('/a')
+    assert 'ZOO_CLIENT_PASSWORD is not applied' in zoo.log()
 
 
 def test_another_command_starts_no_server_and_the_probe_fails(pod):

@@ -8,6 +8,8 @@ from pathlib import Path
 import pytest
 
 from harness import web
+from harness.certificates import Authority
+from harness.processes import run
 from harness.waiting import let_pass, wait_for
 from packages.containers import Image
 from packages.pravega import DOMAIN, SETTINGS, VARIABLES, Cluster, OwnImage, text_of, voters_in
@@ -41,6 +43,7 @@ def test_one_pod_serves_the_ports_and_takes_new_settings(image):
     pod.exec('zookeeperLive.sh')
     assert 'zk_server_state\tleader' in pod.exec('zookeeperMetrics.sh')
     assert [web.ask(pod, path).status for path in ('/commands/ruok', '/')] == [200, 404]
+    pod.exec('wget', '-qO-', '--header', 'Host: zk-admin-server.default.svc', 'localhost:8080/commands/ruok')
     assert 'znode_count' in pod.exec('curl', '-s', 'http://%s:7000/metrics' % pod.host)
     cluster.delete(0)
     (cluster.conf / 'zoo.cfg').write_text(text_of({**SETTINGS, 'maxClientCnxns': 77}))
@@ -148,6 +151,42 @@ def test_a_rolling_update_halts_at_an_empty_pod_that_cannot_join(image):
     pod.launch()
     wait_for(lambda: [pod.exec('zookeeperLive.sh')], 'the server', ignore=AssertionError)
     assert 'has not joined the ensemble yet' in pod.exec('zookeeperReady.sh', code=1)
+
+
+def test_a_pod_is_not_ready_if_its_certificate_prevents_joining(image):
+    cluster = Cluster(image, 3, size_max=1)
+    authority = Authority(cluster.conf / 'tls')
+    authority.issue('server', '/CN=zk', 'DNS:other')
+    run('chmod', '-R', 'a+rX', cluster.conf)
+    (cluster.conf / 'zoo.cfg').write_text(text_of({
+        **SETTINGS, 'sslQuorum': 'true', 'ssl.quorum.keyStore.location': '/conf/tls/server.pem',
+        'ssl.quorum.trustStore.location': '/conf/tls/ca.pem'}))
+    pod = cluster.create(0).launch()
+    wait_for(lambda: [pod.exec('zookeeperLive.sh')], 'the server', ignore=AssertionError)
+    assert 'is for other, and not for zk-0' in pod.exec('zookeeperReady.sh', code=1)
+
+
+def test_a_pod_is_not_ready_if_it_refuses_its_leader(image):
+    cluster = start_with_data(image, 3)
+    cluster.crash(2)
+    cluster.lose_volume(2)
+    pod = cluster.create(2)
+    pod.command, command = ['sh', '-c', 'echo 3 >/data/myid && exec zkserver 2181 /data'], pod.command
+    pod.start()
+    for number in range(20):
+        cluster.ask(2, lambda client: client.exists('/b%d' % number) or client.create('/b%d' % number))
+    assert pod.stop() == 0
+    pod.command = command
+    pod.launch()
+    wait_for(lambda: 'refuses to follow' in pod.exec('zookeeperReady.sh', code=1), 'the refusal', ignore=AssertionError)
+
+
+def test_the_probe_keeps_a_voter_that_is_no_pod(image):
+    cluster = start_with_data(image, 2, size_max=2)
+    cluster.pods[0].exec('zkcli', 'reconfig', '-add', 'server.11=127.0.0.21:2888:3888:participant;2181')
+    wait_for(lambda: saved_voters(cluster.volumes[0]) == [1, 2, 11], 'the saved list', ignore=OSError)
+    cluster.await_ready(0)
+    assert cluster.voters() == [1, 2, 11]
 
 
 def test_an_observer_becomes_the_second_voter(image):

@@ -45,6 +45,10 @@ login_section() { # NAME PREFIX SWITCH
     ! take_if "$2_USER" "$3" || { jaas_option username "$REPLY" && user=$REPLY; }
     ! take_if "$2_PASSWORD" "$3" || { jaas_option password "$REPLY" && password=$REPLY; }
     [[ $user$password ]] || return 1
+    if [[ $1 = Client && -z $user ]]; then # Bitnami's chart sets only the password if it has an existing secret
+        warn "$2_PASSWORD is not applied: $2_USER is not set"
+        return 1
+    fi
     [[ $user && $password ]] || refuse "$2_USER and $2_PASSWORD need each other"
     jaas_section "$1" "$user$password"
 }

@@ -32,9 +32,15 @@ saved_list() { [[ ! -e $config ]] || sed -n 's/^dynamicConfigFile=//p' $config |
 
 # zoo.cfg has no client port while the server is not in the list, so each command names the port.
 ask() { nc -w 8 localhost "$CLIENT_PORT" <<<"$1"; } # FOUR_LETTER_WORD
-is_live() { [[ $(ask ruok) = imok ]]; }
 is_serving() { [[ $(ask srvr) =~ Mode:\ (leader|follower|observer) ]]; }
 client() { timeout 8 zkcli -q -server "localhost:$CLIENT_PORT" "$@"; }
+
+# Exits unless the server responds with imok.  It does not while it refuses its leader.
+require_live() {
+    local response
+    response=$(ask ruok)
+    [[ $response = imok ]] || fail 1 "server $id does not respond with imok${response:+: $response}"
+}
 
 # True if the operator has recorded a size that excludes the server ID.  It does so before it scales the StatefulSet.
 is_surplus() { # ID

@@ -2,4 +2,4 @@
 # zookeeperLive.sh -- the liveness probe for Pravega's operator: succeeds if the server responds, even without a quorum.
 # shellcheck source-path=SCRIPTDIR source=../../../opt/paddock/start/pravega.sh
 . /opt/paddock/start/pravega.sh
-is_live || fail 1 "server $id does not respond"
+require_live

@@ -68,8 +68,9 @@ settings=$(grep -v ^dynamicConfigFile= /conf/zoo.cfg) || fail 2 'the operator ha
 write $config "$settings"$'\n'"dynamicConfigFile=$list"
 rm -f $leaving
 
-# Every other source overrides these properties.  The operator has a Service for the AdminServer.
+# Every other source overrides these properties.  The operator has a Service for the AdminServer, with many names.
 defaults='-Dzookeeper.admin.serverAddress=0.0.0.0'
+[[ $settings = *admin.console.enabled=true* ]] || defaults+=' -Dzookeeper.admin.allowedHosts=*'
 ((id == 1)) || defaults+=' -Dzookeeper.db.autocreate=false'
 export JAVA_TOOL_OPTIONS="$defaults ${JAVA_TOOL_OPTIONS:-}"
 exec zkServer.sh --config ${config%/*} start-foreground
