@@ -60,12 +60,12 @@ class Host(Machine):
             self.cfg.update({f'server.{host.sid}': host.server_line() for host in hosts})
         self.voters = [host for host in hosts if not host.observer]
 
-    def srvr(self):
+    def srvr(self, word='srvr'):
         if not self.tls:
-            return super().srvr()
+            return super().srvr(word)
         with contextlib.suppress(OSError), w.Conn(self.port, 3, self.host).sock as plain:
             with self.tls.wrap_socket(plain, server_hostname='localhost') as secure:
-                secure.sendall(b'srvr')
+                secure.sendall(word.encode())
                 return b''.join(iter(lambda: secure.recv(65536), b'')).decode()
         return ''
 
@@ -76,7 +76,7 @@ class Host(Machine):
     def complaint(self):
         """The reason that this server gives for not serving."""
         logged = re.findall(r'(?:(?:ERROR|WARN) .*? - |Exception: )(?!Cannot open channel|Connection refused)(.*)', self.output())
-        lines = re.findall(r'Refusal: .*', self.srvr()) or [*dict.fromkeys(logged)][-4:]
+        lines = re.findall(r'Refusal: .*', self.srvr('srvrports')) or [*dict.fromkeys(logged)][-4:]
         return f'{self}: ' + ' / '.join(line[:300] for line in lines)
 
     def open_ports(self):

@@ -92,9 +92,9 @@ class Machine(Member):
     def output(self):
         return self.log_since(self.log_offset)
 
-    def srvr(self):
+    def srvr(self, word='srvr'):
         try:
-            return four_letter(self.port, 'srvr', 3) if self.alive() else ''
+            return four_letter(self.port, word, 3) if self.alive() else ''
         except OSError:
             return ''
 
