@@ -541,7 +541,7 @@ int paddock_cache_wait(paddock_cache_t *cache, int timeout_ms)
     int rc;
 
     zk_api_lock(zh);
-    while (cache->code == ZOK && !is_loaded(cache) && zk_api_wait(zh, until_ms))
+    while (cache->code == ZOK && !is_loaded(cache) && zk_api_wait(zh, zh->calls, until_ms))
         continue;
     rc = cache->code != ZOK || is_loaded(cache) ? cache->code : zh->is_closing ? ZCLOSING : ZOPERATIONTIMEOUT;
     zk_api_unlock(zh);

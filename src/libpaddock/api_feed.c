@@ -63,7 +63,7 @@ static void wait_for_event(zhandle_t *zh, uint64_t seen, int64_t timeout_ms)
     int64_t until_ms = plat_monotonic_ms() + timeout_ms;
 
     zk_api_lock(zh);
-    while (zh->changes_told == seen && !zk_state_is_final(zh->state) && zk_api_wait(zh, until_ms))
+    while (zh->changes_told == seen && !zk_state_is_final(zh->state) && zk_api_wait(zh, zh->calls, until_ms))
         continue;
     zk_api_unlock(zh);
 }

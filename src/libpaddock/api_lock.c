@@ -28,6 +28,7 @@ struct zk_api_claim {
 
 struct paddock_lock {
     zhandle_t *zh;
+    zk_api_waiter_t *waiter;
     zk_lock_options_t options; /* point to the next three */
     char *path;
     char *name;
@@ -42,12 +43,12 @@ struct paddock_lock {
 /* ---- I/O thread ---- */
 
 /* Show STATUS to the owner of CLAIM. */
-static void publish(zhandle_t *zh, zk_api_claim_t *claim, const zk_lock_status_t *status)
+static void publish(zk_api_claim_t *claim, const zk_lock_status_t *status)
 {
     if (claim->owner == NULL)
         return;
     if (claim->owner->status.state != status->state)
-        apr_thread_cond_broadcast(zh->calls);
+        apr_thread_cond_broadcast(claim->owner->waiter->changed);
     claim->owner->status = *status;
     claim->owner->is_blocked = zk_lock_blocker(claim->lock) != NULL;
     if (status->state == ZK_LOCK_GONE)
@@ -72,7 +73,7 @@ int64_t zk_api_step_locks(zhandle_t *zh)
             zk_lock_release(claim->lock);
         due_ms = zk_lock_step(claim->lock);
         zh->locks_due_ms = due_ms < zh->locks_due_ms ? due_ms : zh->locks_due_ms;
-        publish(zh, claim, zk_lock_status(claim->lock));
+        publish(claim, zk_lock_status(claim->lock));
         if (zk_lock_status(claim->lock)->state != ZK_LOCK_GONE) {
             at = &claim->next;
             continue;
@@ -93,6 +94,13 @@ void zk_api_tell_locks(zhandle_t *zh, const zk_client_event_t *event)
 }
 
 /* ---- the program's threads, under the lock ---- */
+
+void zk_api_wake_locks(zhandle_t *zh)
+{
+    for (const zk_api_claim_t *claim = zh->claims; claim != NULL; claim = claim->next)
+        if (claim->owner != NULL)
+            apr_thread_cond_broadcast(claim->owner->waiter->changed);
+}
 
 static void wake(zhandle_t *zh)
 {
@@ -133,13 +141,13 @@ static int end_claim(paddock_lock_t *lock, int64_t until_ms)
     int32_t code = lock->status.code;
 
     lock->is_acquired = false;
-    apr_thread_cond_broadcast(zh->calls);
+    apr_thread_cond_broadcast(lock->waiter->changed);
     if (lock->claim == NULL)
         return ZOK;
     lock->claim->is_released = true;
     wake(zh);
     while (lock->claim != NULL && lock->claim->is_released && lock->releases == releases &&
-           zh->state == ZOO_CONNECTED_STATE && zk_api_wait(zh, until_ms))
+           zh->state == ZOO_CONNECTED_STATE && zk_api_wait(zh, lock->waiter->changed, until_ms))
         continue;
     if (zk_state_is_final(zh->state))
         return ZOK;
@@ -180,6 +188,9 @@ paddock_lock_t *paddock_lock_open(zhandle_t *zh, const char *path, paddock_lock_
     }
     lock = zk_calloc(1, sizeof(*lock));
     lock->zh = zh;
+    zk_api_lock(zh);
+    lock->waiter = zk_api_take_waiter(zh);
+    zk_api_unlock(zh);
     lock->path = zk_own_text(path);
     lock->name = zk_own_text(name != NULL ? name : "");
     zk_own_acl(&lock->acl, acl);
@@ -210,7 +221,7 @@ int paddock_lock_acquire(paddock_lock_t *lock, int timeout_ms)
     rc = begin_claim(lock, timeout_ms);
     until_ms = zk_api_response_deadline_ms(zh, timeout_ms);
     while (rc == ZOK && lock->status.state == ZK_LOCK_WAITING && plat_monotonic_ms() < until_ms) {
-        zk_api_wait(zh, until_ms);
+        zk_api_wait(zh, lock->waiter->changed, until_ms);
         if (zh->is_closing || lock->releases != releases)
             rc = ZCLOSING;
     }
@@ -259,7 +270,8 @@ int paddock_lock_wait_lost(paddock_lock_t *lock, int timeout_ms)
         else if (remaining_ms(lock) == 0)
             rc = lock->status.code != ZOK ? lock->status.code : ZCONNECTIONLOSS;
         else
-            zk_api_wait(zh, until_ms < lock->status.safe_until_ms ? until_ms : lock->status.safe_until_ms);
+            zk_api_wait(zh, lock->waiter->changed,
+                        until_ms < lock->status.safe_until_ms ? until_ms : lock->status.safe_until_ms);
     } while (rc == ZOK && (plat_monotonic_ms() < until_ms || remaining_ms(lock) == 0));
     zk_api_unlock(zh);
     return rc;
@@ -283,6 +295,7 @@ void paddock_lock_close(paddock_lock_t *lock)
     end_claim(lock, zk_api_response_deadline_ms(lock->zh, 0));
     if (lock->claim != NULL)
         lock->claim->owner = NULL;
+    zk_api_return_waiter(lock->zh, lock->waiter);
     zk_api_unlock(lock->zh);
     zk_free(lock->options.acl.items);
     deallocate_ACL_vector(&lock->acl);

@@ -54,6 +54,8 @@ static zhandle_t *make_handle(apr_pool_t *pool, watcher_fn fn, int recv_timeout,
         zh->watchers[kind] = ZK_MAP_STR_INIT;
     ZK_ASSERT(apr_thread_mutex_create(&zh->lock, APR_THREAD_MUTEX_DEFAULT, pool) == APR_SUCCESS);
     ZK_ASSERT(apr_thread_cond_create(&zh->calls, pool) == APR_SUCCESS);
+    ZK_ASSERT(apr_thread_cond_create(&zh->room, pool) == APR_SUCCESS);
+    apr_pool_create_unmanaged_ex(&zh->waiters_pool, zk_pool_abort, NULL); /* `pool` belongs to the I/O thread */
     ZK_ASSERT(apr_thread_cond_create(&zh->deliveries, pool) == APR_SUCCESS);
     return zh;
 }
@@ -158,7 +160,7 @@ int zookeeper_close(zhandle_t *zh)
     zh->is_closing = true;
     if (zh->is_threaded && !was_closing)
         zk_client_wake(zh->client);
-    apr_thread_cond_broadcast(zh->calls);
+    zk_api_wake_all(zh);
     zk_api_unlock(zh);
     if (was_closing)
         return ZINVALIDSTATE;
@@ -396,7 +398,7 @@ int zoo_set_outstanding_limit(zhandle_t *zh, int limit)
         return ZBADARGUMENTS;
     zk_api_lock(zh);
     zh->outstanding_max = limit;
-    apr_thread_cond_broadcast(zh->calls);
+    zk_api_wake_all(zh);
     zk_api_unlock(zh);
     return ZOK;
 }

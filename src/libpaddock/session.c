@@ -53,29 +53,54 @@ static bool is_full(const zhandle_t *zh)
     return zh->outstanding_max > 0 && zh->outstanding >= zh->outstanding_max;
 }
 
-/* Wait for a change of the calls under way, TIMEOUT_MS at most unless that is -1.  IS_PRESSING: answers must be read
- * meanwhile.  Under the lock. */
-static void wait_inside(zhandle_t *zh, bool is_pressing, int64_t timeout_ms)
+zk_api_waiter_t *zk_api_take_waiter(zhandle_t *zh)
+{
+    zk_api_waiter_t *waiter = zh->spare_waiters;
+
+    if (waiter != NULL) {
+        zh->spare_waiters = waiter->next;
+        return waiter;
+    }
+    waiter = apr_palloc(zh->waiters_pool, sizeof(*waiter));
+    ZK_ASSERT(apr_thread_cond_create(&waiter->changed, zh->waiters_pool) == APR_SUCCESS);
+    return waiter;
+}
+
+void zk_api_return_waiter(zhandle_t *zh, zk_api_waiter_t *waiter)
+{
+    waiter->next = zh->spare_waiters;
+    zh->spare_waiters = waiter;
+}
+
+void zk_api_wake_all(zhandle_t *zh)
+{
+    apr_thread_cond_broadcast(zh->calls);
+    apr_thread_cond_broadcast(zh->room);
+    zk_api_wake_locks(zh);
+}
+
+/* Wait on COND, TIMEOUT_MS at most unless that is -1.  IS_PRESSING: answers must be read meanwhile.  Under the lock. */
+static void wait_inside(zhandle_t *zh, apr_thread_cond_t *cond, bool is_pressing, int64_t timeout_ms)
 {
     zh->callers++;
     zh->callers_pressing += is_pressing;
     if (is_pressing && zh->is_held)
         zk_client_wake(zh->client);
     if (timeout_ms < 0)
-        apr_thread_cond_wait(zh->calls, zh->lock);
+        apr_thread_cond_wait(cond, zh->lock);
     else
-        apr_thread_cond_timedwait(zh->calls, zh->lock, timeout_ms * 1000);
+        apr_thread_cond_timedwait(cond, zh->lock, timeout_ms * 1000);
     zh->callers_pressing -= is_pressing;
     zh->callers--;
 }
 
-bool zk_api_wait(zhandle_t *zh, int64_t until_ms)
+bool zk_api_wait(zhandle_t *zh, apr_thread_cond_t *cond, int64_t until_ms)
 {
     int64_t left_ms = until_ms - plat_monotonic_ms();
 
     if (left_ms <= 0 || zh->is_closing)
         return false;
-    wait_inside(zh, plat_thread_is_current(zh->deliverer), until_ms == INT64_MAX ? -1 : left_ms);
+    wait_inside(zh, cond, plat_thread_is_current(zh->deliverer), until_ms == INT64_MAX ? -1 : left_ms);
     if (zh->is_closing)
         apr_thread_cond_broadcast(zh->calls); /* the closing thread may wait for this one */
     return !zh->is_closing;
@@ -99,7 +124,8 @@ static int wait_for_room(zhandle_t *zh)
 {
     int rc;
 
-    while (zh->is_threaded && is_full(zh) && !zk_state_is_final(zh->state) && zk_api_wait(zh, calls_until_ms))
+    while (zh->is_threaded && is_full(zh) && !zk_state_is_final(zh->state) &&
+           zk_api_wait(zh, zh->room, calls_until_ms))
         continue;
     if (zk_state_is_final(zh->state)) {
         rc = ZINVALIDSTATE;
@@ -167,21 +193,24 @@ int zk_api_submit(zhandle_t *zh, zk_api_request_t *request, zk_completion_fn_t *
 static void wait_for_answer(zhandle_t *zh, zk_api_request_t *const *request)
 {
     while (!(*request)->is_done)
-        wait_inside(zh, true, -1);
+        wait_inside(zh, (*request)->waiter->changed, true, -1);
     if (zh->is_closing)
         apr_thread_cond_broadcast(zh->calls);
 }
 
 int zk_api_call(zhandle_t *zh, zk_api_request_t **request)
 {
+    zk_api_waiter_t *waiter;
     int rc;
 
     (*request)->is_sync = true;
     (*request)->holder = request;
     zk_api_lock(zh);
+    waiter = (*request)->waiter = zk_api_take_waiter(zh);
     rc = enter(zh, *request);
     if (rc == ZOK && zh->is_threaded)
         wait_for_answer(zh, request);
+    zk_api_return_waiter(zh, waiter);
     zk_api_unlock(zh);
     while (rc == ZOK && !(*request)->is_done)
         zk_api_turn(zh, INT_MAX);
@@ -262,10 +291,11 @@ static void post(zhandle_t *zh, zk_api_request_t *item)
 /* REQUEST has its answer: pass it to its caller, or to the deliverer thread. */
 static void hand_over(zhandle_t *zh, zk_api_request_t *request)
 {
-    bool wakes_callers;
+    zk_api_waiter_t *waiter = request->waiter;
+    bool has_limit;
 
     zk_api_lock(zh);
-    wakes_callers = request->is_sync || zh->outstanding_max > 0;
+    has_limit = zh->outstanding_max > 0;
     zh->outstanding--;
     if (request->is_sync) {
         *request->holder = request;
@@ -274,8 +304,10 @@ static void hand_over(zhandle_t *zh, zk_api_request_t *request)
         post(zh, request);
     }
     zk_api_unlock(zh);
-    if (wakes_callers) /* after the unlock, because they need the lock to continue */
-        apr_thread_cond_broadcast(zh->calls);
+    if (waiter != NULL) /* after the unlock, because the caller needs the lock to continue */
+        apr_thread_cond_signal(waiter->changed);
+    if (has_limit)
+        apr_thread_cond_signal(zh->room);
 }
 
 static uint32_t *watches_asked(zhandle_t *zh, const char *path)
@@ -522,7 +554,7 @@ static void on_session_event(zhandle_t *zh, int32_t event_state)
     zh->state = state;
     zk_watchers_all(zh, &event->watchers);
     post(zh, event);
-    apr_thread_cond_broadcast(zh->calls); /* threads waiting for room must see a final state */
+    zk_api_wake_all(zh);
     zk_api_unlock(zh);
 }
 
@@ -691,6 +723,7 @@ void zk_api_free(zhandle_t *zh)
     zk_watchers_free(zh);
     zk_map64_free(&zh->caches);
     zk_free(zh->chroot);
+    apr_pool_destroy(zh->waiters_pool);
     apr_pool_destroy(zh->pool);
     zk_free(zh);
 }

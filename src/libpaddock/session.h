@@ -104,6 +104,13 @@ typedef void zk_completion_fn_t(void); /* cast to the type for the kind of reply
 typedef struct zk_api_request zk_api_request_t;
 typedef struct zk_api_claim zk_api_claim_t; /* api_lock.c */
 
+/* The condition variable of one call or one lock, so that its news wakes no other thread.
+ * The handle owns and reuses it. */
+typedef struct zk_api_waiter {
+    struct zk_api_waiter *next; /* among the spare ones */
+    apr_thread_cond_t *changed;
+} zk_api_waiter_t;
+
 struct zk_api_request {
     zk_api_request_t *next; /* in inbox or outbox */
     zhandle_t *zh;
@@ -131,6 +138,7 @@ struct zk_api_request {
     /* the answer */
     bool is_sync;              /* a caller waits for is_done */
     zk_api_request_t **holder; /* its pointer, set to the request with the answer */
+    zk_api_waiter_t *waiter;   /* of that caller */
     bool is_done;
     bool is_told; /* past its deadline and answered: only a placeholder */
     int32_t code;
@@ -182,7 +190,10 @@ struct _zhandle {
     bool is_orphan; /* closed by a callback: free it when that returns */
 
     apr_thread_mutex_t *lock; /* protects all fields below */
-    apr_thread_cond_t *calls; /* an answer for a caller, room for a request, a caller gone */
+    apr_thread_cond_t *calls; /* news of a cache or a feed, a caller gone */
+    apr_thread_cond_t *room;  /* for one more request */
+    apr_pool_t *waiters_pool;
+    zk_api_waiter_t *spare_waiters;
     apr_thread_cond_t *deliveries;
     zk_api_request_list_t inbox;
     zk_api_request_list_t outbox;
@@ -248,6 +259,9 @@ int64_t zk_api_step_locks(zhandle_t *zh);
 
 void zk_api_tell_locks(zhandle_t *zh, const zk_client_event_t *event);
 
+/* Wake the threads that wait for any lock.  On any thread, under the lock. */
+void zk_api_wake_locks(zhandle_t *zh);
+
 /* ---- api_cache.c: I/O thread ---- */
 
 /* Remove the session's recursive watch of PATH, unless a watcher or cache needs it. */
@@ -255,9 +269,14 @@ void zk_api_unwatch_cache(zhandle_t *zh, const char *path);
 
 /* ---- session.c ---- */
 
-/* Wait for a broadcast of `calls`, until UNTIL_MS at most.  False if that time has come or the handle is closing.
- * Under the lock. */
-bool zk_api_wait(zhandle_t *zh, int64_t until_ms);
+/* Wait on COND, until UNTIL_MS at most.  False if that time has come or the handle is closing.  Under the lock. */
+bool zk_api_wait(zhandle_t *zh, apr_thread_cond_t *cond, int64_t until_ms);
+/* The state or a limit of the handle has changed: wake every thread in zk_api_wait.  Under the lock. */
+void zk_api_wake_all(zhandle_t *zh);
+
+/* Both under the lock. */
+zk_api_waiter_t *zk_api_take_waiter(zhandle_t *zh);
+void zk_api_return_waiter(zhandle_t *zh, zk_api_waiter_t *waiter);
 
 /* The time TIMEOUT_MS from now; INT64_MAX if that is negative. */
 static inline int64_t zk_api_deadline_ms(int timeout_ms)

@@ -9,6 +9,7 @@
 #include "client/lookup.h"
 #include "libpaddock/session.h"
 #include "lib/zk_test.h"
+#include "paddock/recipes.h"
 #include "script.h"
 #include "wire/codec.h"
 #include "wire/opcode.h"
@@ -333,6 +334,80 @@ static void closing_the_handle_ends_a_synchronous_call(void)
     close_now();
     plat_thread_join(caller);
     CU_ASSERT_EQUAL(codes[8], ZCLOSING);
+}
+
+/* ---- many threads ---- */
+
+enum { CROWD = 100 };
+
+static script_verdict_t always_silent(int32_t opcode, zk_reader_t *request, int32_t *code, zk_buffer_t *body)
+{
+    (void)request;
+    (void)code;
+    (void)body;
+    return opcode == ZK_OP_CLOSE_SESSION ? SCRIPT_ANSWER : SCRIPT_SILENT;
+}
+
+static void call_in_crowd(void *code)
+{
+    *(atomic_int *)code = zoo_delete(zh, "/never", -1);
+}
+
+static void lock_in_crowd(void *code)
+{
+    paddock_lock_t *lock = paddock_lock_open(zh, "/lock", PADDOCK_EXCLUSIVE, NULL, NULL);
+
+    *(atomic_int *)code = paddock_lock_acquire(lock, -1);
+    paddock_lock_close(lock);
+}
+
+static bool crowd_waits(void)
+{
+    int callers;
+
+    zk_api_lock(zh);
+    callers = zh->callers;
+    zk_api_unlock(zh);
+    return callers == CROWD;
+}
+
+/* The first LOCKERS threads wait for a lock.  Of the others, 20 wait for a response, and the rest for room. */
+static void start_crowd(plat_thread_t *threads, int lockers)
+{
+    options.handler = always_silent;
+    connect_to("", 0);
+    CU_ASSERT_TRUE(script_wait(is_connected));
+    zoo_set_outstanding_limit(zh, 20);
+    for (int i = 0; i < CROWD; i++)
+        plat_thread_start(&threads[i], i < lockers ? lock_in_crowd : call_in_crowd, &codes[i]);
+    CU_ASSERT_TRUE(script_wait(crowd_waits));
+}
+
+static void closing_the_handle_wakes_all_threads(void)
+{
+    plat_thread_t threads[CROWD];
+
+    start_crowd(threads, 0);
+    close_now();
+    for (int i = 0; i < CROWD; i++) {
+        plat_thread_join(threads[i]);
+        CU_ASSERT_EQUAL(codes[i], ZCLOSING);
+    }
+}
+
+static void an_expiry_wakes_all_threads(void)
+{
+    enum { LOCKERS = 30 };
+    plat_thread_t threads[CROWD];
+
+    options.refuse_from = 2;
+    start_crowd(threads, LOCKERS);
+    script_drop();
+    for (int i = 0; i < CROWD; i++) {
+        plat_thread_join(threads[i]);
+        CU_ASSERT_TRUE(codes[i] == ZSESSIONEXPIRED ||
+                       (i >= LOCKERS && (codes[i] == ZCONNECTIONLOSS || codes[i] == ZINVALIDSTATE)));
+    }
 }
 
 /* ---- limits ---- */
@@ -742,6 +817,8 @@ static const zk_test_t tests[] = {
     {"the log begins with the environment", the_log_begins_with_the_environment},
     {"a flag keeps the environment out of the log", a_flag_keeps_the_environment_out_of_the_log},
     {"closing the handle ends a synchronous call", closing_the_handle_ends_a_synchronous_call},
+    {"closing the handle wakes all threads", closing_the_handle_wakes_all_threads},
+    {"an expiry wakes all threads", an_expiry_wakes_all_threads},
     {"a request without a reply fails after its timeout",
      a_request_without_a_reply_fails_after_its_timeout},
     {"requests above the limit wait", requests_above_the_limit_wait},
