@@ -28,6 +28,7 @@
 #include "replica/shares.h"
 #include "replica/snapshots.h"
 #include "replica/stats.h"
+#include "replica/syncs.h"
 #include "replica/writer_notes.h"
 #include "replica/zab_events.h"
 #include "tree/digest.h"
@@ -354,6 +355,24 @@ void zk_commit_all(zk_replica_t *replica)
     zk_zab_events_carry_out(replica);
 }
 
+/* If the next txn is a write that overtook syncs of its client, complete them and return true. */
+static bool complete_overtaken_syncs(zk_replica_t *replica)
+{
+    const zk_outstanding_txn_t *first = zk_outstanding_txns_first(replica->outstanding_txns);
+    zk_replica_client_t *client = first == NULL || first->request == NULL ? NULL : first->request->client;
+    zk_txn_header_t header;
+    zk_reader_t reader;
+    zk_str_t payload;
+
+    if (client == NULL || client->first == first->request || zk_zab_next_payloads(replica->zab, &payload, 1) == 0 ||
+        ZK_MUTATION(write_overtakes_sync))
+        return false;
+    reader = zk_reader(payload.data, zk_str_size(payload));
+    ZK_ASSERT(zk_record_decode(&zk_record_txn_header, &header, &reader, replica->arena));
+    return (replica->role == ZK_ROLE_LEADER || zk_outstanding_txn_matches(first, &header)) &&
+           zk_syncs_complete_before(replica, client, first->request);
+}
+
 bool zk_commit_delivered(zk_replica_t *replica)
 {
     int32_t left = replica->options.apply_step_cost;
@@ -362,6 +381,8 @@ bool zk_commit_delivered(zk_replica_t *replica)
     while (left > 0 && !zk_actions_are_full(replica) && !replica->answers_wait && !zk_long_reads_freeze(replica)) {
         int32_t cost;
 
+        if (complete_overtaken_syncs(replica))
+            continue; /* the responses may have filled this step */
         if (number++ % ZK_REPLICA_FETCH_MAX == 0)
             zk_replica_fetch_commits(replica);
         cost = deliver_next(replica);

@@ -9,6 +9,7 @@
 #include "replica/hold_internal.h"
 
 #include "base/mutation.h"
+#include "replica/syncs.h"
 
 void zk_hold_keep_write(const zk_replica_t *replica, zk_request_t *request, zk_reader_t body)
 {
@@ -80,8 +81,11 @@ bool zk_hold_take_txn(zk_replica_t *replica, const zk_txn_header_t *header, zk_o
     *taken = *first;
     zk_outstanding_txns_remove_first(hold->writes);
     client = taken->request->client;
-    if (client != NULL && client->first != taken->request) /* an earlier request needs the state before this txn */
-        zk_replica_client_finish(replica, client);
+    if (client == NULL || client->first == taken->request)
+        return true;
+    zk_syncs_complete_before(replica, client, taken->request);
+    if (client->state != ZK_REPLICA_CLIENT_CLOSED && (client->first != taken->request || client->long_read != NULL))
+        zk_replica_client_finish(replica, client); /* an earlier request needs the state before this txn */
     return true;
 }
 

@@ -102,12 +102,6 @@ void zk_reply_order_add_slow(zk_replica_t *replica, zk_replica_client_t *client,
         zk_reply_order_run(replica, client);
 }
 
-void zk_reply_order_pause(zk_replica_t *replica, zk_request_t *request)
-{
-    request->pauses_reading = true;
-    zk_pause_begin(replica, request->client, ZK_PAUSE_LEADER);
-}
-
 void zk_reply_order_add_renewal(zk_replica_t *replica, zk_replica_client_t *client,
                                 uint64_t txn_number, bool asks_leader)
 {
@@ -116,8 +110,9 @@ void zk_reply_order_add_renewal(zk_replica_t *replica, zk_replica_client_t *clie
 
     request->txn_number = txn_number;
     request->awaits_leader = asks_leader;
+    request->pauses_reading = asks_leader;
     if (asks_leader)
-        zk_reply_order_pause(replica, request);
+        zk_pause_begin(replica, client, ZK_PAUSE_LEADER);
     client->renewal_pending = true;
     replica->reply_order->renewals_pending++;
 }
@@ -377,8 +372,6 @@ void zk_reply_order_submit_lost(zk_replica_t *replica, zk_replica_client_t *clie
             if (client->last != NULL)
                 client->last->is_resubmitted = true;
         }
-        if (request->pauses_reading)
-            zk_pause_end(replica, client, ZK_PAUSE_LEADER);
         zk_reply_order_free_request(replica, request);
     }
     client->close_pending |= close_pending;

@@ -32,6 +32,7 @@ typedef struct zk_request {
     int32_t type;
     int64_t zxid;        /* DONE */
     uint64_t txn_number; /* WRITE, CONNECT, RENEW: done when this outstanding txn is */
+    size_t sync_position; /* SYNC: in the queue of syncs.c */
     zk_arrival_t received;
     int64_t begun_us; /* shares.c: when it stopped waiting for a throttle */
     zk_identities_t *identities; /* READ: as they were when the request was read; holds a
@@ -52,7 +53,7 @@ typedef struct zk_request {
     bool closes;   /* the connection ends with this answer */
     bool awaits_leader;  /* RENEW: the leader has not answered yet whether the session exists */
     bool awaits_files;   /* a slow one is begun: files are read for it, or members are asked */
-    bool pauses_reading; /* RENEW, SYNC: its client has ZK_PAUSE_LEADER until it is done */
+    bool pauses_reading; /* RENEW: its client has ZK_PAUSE_LEADER until it is done */
     bool is_resubmitted; /* WRITE: it was already lost in one election */
     bool is_extra;       /* shares.c: it began above the least share */
     bool is_measured;    /* shares.c: it tells how long a commit takes */
@@ -81,8 +82,6 @@ void zk_reply_order_add_slow(zk_replica_t *replica, zk_replica_client_t *client,
  * ASKS_LEADER, for the leader's answer. */
 void zk_reply_order_add_renewal(zk_replica_t *replica, zk_replica_client_t *client,
                                 uint64_t txn_number, bool asks_leader);
-/* Read nothing from the client of REQUEST until that is answered. */
-void zk_reply_order_pause(zk_replica_t *replica, zk_request_t *request);
 /* Answer with an error or plain success that is already known, in CLIENT's order; CLOSES: then
  * close. */
 void zk_reply_order_answer(zk_replica_t *replica, zk_replica_client_t *client, int32_t xid,

@@ -10,8 +10,9 @@
  * writes and syncs of all their clients in one queue, in which one answer out of order would block
  * every later write.
  *
- * They are answered in order of arrival, each in its client's order.  Nothing is read from a client whose
- * sync is under way: a later write could be applied first, and its answer has to come after.
+ * They are answered in order of arrival, each in its client's order.  A client's later requests do not wait to be
+ * handled, so its syncs and writes share round trips.  Its later write may therefore be committed first.  That write is
+ * ordered after everything that was committed when the sync arrived, so the sync completes just before it is applied.
  *
  * An observer asks for a sync of its own before it answers the renewal of a session that moved
  * here.  It receives txns only when they are committed; one that the session proposed elsewhere and
@@ -37,7 +38,7 @@
 enum { FIRST_SYNCS = 64 };
 
 typedef struct sync {
-    zk_request_t *request; /* of a client here; its client may be gone */
+    zk_request_t *request; /* of a client here; its client may be gone.  NULL once a later write has completed it */
     uint64_t link;         /* otherwise the link of a learner */
     uint64_t renews;       /* with `is_own`: the client that renews a session */
     bool is_own;
@@ -51,6 +52,7 @@ typedef struct sync {
 struct zk_syncs {
     sync_t *ring; /* in order of arrival */
     size_t capacity, head, tail;
+    size_t unanswered;        /* learner: the position of the oldest sync that the leader has not answered */
     size_t for_links;         /* those of learners that are not answered */
     int64_t requested_ticket; /* in this step; -1: none */
     int64_t confirmed_ticket;
@@ -79,6 +81,8 @@ static void push(zk_replica_t *replica, const sync_t *sync)
 {
     zk_syncs_t *syncs = replica->syncs;
 
+    if (sync->request != NULL)
+        sync->request->sync_position = syncs->tail;
     if (syncs->tail - syncs->head == syncs->capacity) {
         size_t capacity = syncs->capacity == 0 ? FIRST_SYNCS : syncs->capacity * 2;
         sync_t *ring = zk_malloc(capacity * sizeof(*ring));
@@ -128,7 +132,6 @@ void zk_syncs_ask(zk_replica_t *replica, zk_replica_client_t *client, int32_t xi
         zk_reply_order_add(replica, client, ZK_REQUEST_SYNC, xid, ZK_OP_SYNC, frame_bytes);
     sync_t sync = {.request = request};
 
-    zk_reply_order_pause(replica, request);
     request->identities = zk_identities_hold(client->identities);
     request->frame_bytes = (int32_t)zk_reader_left(reader);
     request->frame = zk_malloc((size_t)request->frame_bytes + 1);
@@ -200,18 +203,16 @@ void zk_syncs_confirmed(zk_replica_t *replica, int64_t ticket)
 
 void zk_syncs_answered(zk_replica_t *replica)
 {
-    size_t i;
+    zk_syncs_t *syncs = replica->syncs;
+    sync_t *sync;
 
-    for (i = replica->syncs->head; i != replica->syncs->tail; i++) {
-        sync_t *sync = sync_at(replica->syncs, i);
-
-        if (sync->is_confirmed)
-            continue;
-        sync->is_confirmed = true;
-        sync->zxid = zk_zab_last_committed(replica->zab);
+    if (syncs->unanswered == syncs->tail) {
+        zk_warn("Leader answers a sync that nobody asked for");
         return;
     }
-    zk_warn("Leader answers a sync that nobody asked for");
+    sync = sync_at(syncs, syncs->unanswered++);
+    sync->is_confirmed = true;
+    sync->zxid = zk_zab_last_committed(replica->zab);
 }
 
 /* SYNC is answered, or its learner is gone. */
@@ -265,6 +266,7 @@ void zk_syncs_drop(zk_replica_t *replica)
         else if (request != NULL)
             zk_reply_order_free_request(replica, request);
     }
+    replica->syncs->unanswered = replica->syncs->tail;
     replica->stats.pending_syncs = 0;
 }
 
@@ -288,7 +290,26 @@ static void answer_client(zk_replica_t *replica, zk_request_t *request)
         return;
     }
     request->kind = ZK_REQUEST_READ;
+    if (ZK_MUTATION(overlapping_syncs_complete_together))
+        zk_syncs_complete_before(replica, client, NULL);
     zk_reply_order_run(replica, client);
+}
+
+bool zk_syncs_complete_before(zk_replica_t *replica, zk_replica_client_t *client, const zk_request_t *write)
+{
+    bool has_completed = false;
+
+    for (zk_request_t *request = client->first; request != write; request = request->next) {
+        if (request->type != ZK_OP_SYNC || (request->kind != ZK_REQUEST_SYNC && request->kind != ZK_REQUEST_LOST))
+            continue;
+        if (request->kind == ZK_REQUEST_SYNC) /* its entry stays, because the leader still responds to it */
+            sync_at(replica->syncs, request->sync_position)->request = NULL;
+        request->kind = ZK_REQUEST_READ;
+        has_completed = true;
+    }
+    if (has_completed)
+        zk_reply_order_run(replica, client);
+    return has_completed;
 }
 
 void zk_syncs_run(zk_replica_t *replica)

@@ -36,6 +36,8 @@ void zk_syncs_confirmed(zk_replica_t *replica, int64_t ticket);
 void zk_syncs_answered(zk_replica_t *replica);
 /* Answer the syncs that are done. */
 void zk_syncs_run(zk_replica_t *replica);
+/* The txn of CLIENT's WRITE is applied next: respond to its earlier syncs and reads.  False if it has no such sync. */
+bool zk_syncs_complete_before(zk_replica_t *replica, zk_replica_client_t *client, const struct zk_request *write);
 
 /* A commit of ZXID goes out on LINK next: returns how many syncs of that learner have to be answered
  * before it, and takes them as answered. */

@@ -20,6 +20,19 @@ static void many_syncs(sim_config_t *config)
     config->calm_us = 90 * SIM_SECOND;
 }
 
+/* Each client sends several syncs, reads and writes during one round trip between members. */
+static void pipelined_syncs(sim_config_t *config)
+{
+    memset(config->op_weights, 0, sizeof(config->op_weights));
+    config->op_weights[SIM_OP_SYNC] = 40;
+    config->op_weights[SIM_OP_GET] = 40;
+    config->op_weights[SIM_OP_SET_ANY] = 10;
+    config->outstanding_max = 16;
+    config->think_us = 3 * SIM_MS;
+    config->net_max_us = 15 * SIM_MS;
+    config->calm_us = 2 * SIM_SECOND;
+}
+
 static void near_the_end(sim_config_t *config)
 {
     config->first_zxid = (INT64_C(1) << 32 | 0xffffffff) - 40;
@@ -77,6 +90,23 @@ static void deposed_leader_and_sync(sim_t *sim, int variant)
     }
     story_pass(sim, 2000);
     story_leader(sim, 3);
+}
+
+/* The leader crashes, is cut off, or loses a follower's link, while syncs overlap. */
+static void failover_during_syncs(sim_t *sim, int variant)
+{
+    sim_server_t *old = story_leader(sim, 3);
+
+    story_commits(sim, 60 + variant);
+    if (variant % 3 == 0)
+        story_off(sim, old);
+    else if (variant % 3 == 1)
+        story_cut(sim, old, true);
+    else
+        story_end_link(sim, story_follower(sim, variant % 2));
+    story_commits(sim, 60);
+    if (variant % 3 == 1)
+        story_cut(sim, old, false);
 }
 
 static void out_of_counters(sim_t *sim, int variant)
@@ -261,6 +291,10 @@ static void acked_and_overwritten(sim_t *sim, int variant)
 const story_t sim_stories_leading[] = {
     {"1675", "a replaced leader does not answer a sync", "sync_without_quorum", many_syncs,
      deposed_leader_and_sync, 12},
+    {"overlapping syncs", "each sync of a session waits for its own confirmation",
+     "overlapping_syncs_complete_together", pipelined_syncs, failover_during_syncs, 12},
+    {"overtaken syncs", "reads after a sync do not see a later write of their session", "write_overtakes_sync",
+     pipelined_syncs, failover_during_syncs, 12},
     {"moved",
      "after a session moved, writes of its old connection are not applied after later ones",
      "moved_session_writes", busy_sessions, moves_ahead_of_its_writes, 12},

@@ -328,6 +328,31 @@ static void a_learner_gets_the_answer_to_a_sync_before_the_commit_of_a_later_wri
     CU_ASSERT_EQUAL(zk_replica_stats(ensemble_replica(ensemble_leader()))->pending_syncs, 1);
 }
 
+/* Without responses to pings, only the commit of the write can confirm the leader. */
+static void a_later_write_completes_the_syncs_of_its_client(void)
+{
+    ensemble_client_t *client;
+    int32_t first;
+
+    ensemble_start_all();
+    client = ensemble_client_connect(ensemble_leader());
+    ensemble_tamper(withhold_pings);
+    first = ensemble_client_post_sync(client, "/");
+    ensemble_client_post_sync(client, "/");
+    ensemble_client_post_get(client, "/a");
+    ensemble_move();
+    CU_ASSERT_FALSE(ensemble_client_next(client).present);
+    ensemble_client_post_create(client, "/a", "", 0);
+    ensemble_move();
+    ensemble_tamper(NULL);
+    for (int i = 0; i < 4; i++) {
+        answer_t answer = ensemble_client_next(client);
+
+        CU_ASSERT_EQUAL(answer.xid, first + i);
+        CU_ASSERT_EQUAL(answer.err, i == 2 ? ZK_CODE_NO_NODE : ZK_CODE_OK);
+    }
+}
+
 /* The leader has not noticed yet that it was replaced, so it must not confirm that its data is
  * current. */
 static void an_isolated_leader_does_not_answer_a_sync(void)
@@ -553,6 +578,7 @@ static const zk_test_t tests[] = {
     {"a write after a sync is answered after it", a_write_after_a_sync_is_answered_after_it},
     {"a learner gets the answer to a sync before the commit of a later write",
      a_learner_gets_the_answer_to_a_sync_before_the_commit_of_a_later_write},
+    {"a later write completes the syncs of its client", a_later_write_completes_the_syncs_of_its_client},
     {"an isolated leader does not answer a sync", an_isolated_leader_does_not_answer_a_sync},
     {"a new member gets a snapshot", a_new_member_gets_a_snapshot},
     {"an observer serves clients and has no vote", an_observer_serves_clients_and_has_no_vote},

@@ -92,6 +92,27 @@ static void a_write_that_the_next_leader_has_is_answered_once(void)
     expect_silence(client);
 }
 
+static void a_write_that_the_next_leader_has_completes_an_earlier_sync(void)
+{
+    ensemble_client_t *client;
+    int32_t xid;
+
+    start();
+    client = connect_to(follower);
+    ensemble_hold_disk(follower, true);
+    ensemble_hold_disk(other, true);
+    xid = ensemble_client_post_create(client, "/first", "", 0);
+    ensemble_client_post_sync(client, "/");
+    ensemble_client_post_get(client, "/a");
+    ensemble_client_post_create(client, "/a", "", 0);
+    ensemble_move();
+    expect_silence(client);
+    replace_leader();
+    for (int i = 0; i < 4; i++)
+        expect_answer(client, xid + i, i == 2 ? ZK_CODE_NO_NODE : ZK_CODE_OK);
+    expect_silence(client);
+}
+
 static void lost_writes_and_syncs_are_submitted_again_in_order(void)
 {
     ensemble_client_t *client;
@@ -487,6 +508,8 @@ static void a_snapshot_tells_of_no_znode_that_the_client_may_not_read(void)
 
 static const zk_test_t tests[] = {
     {"a write that the next leader has is answered once", a_write_that_the_next_leader_has_is_answered_once},
+    {"a write that the next leader has completes an earlier sync",
+     a_write_that_the_next_leader_has_completes_an_earlier_sync},
     {"lost writes and syncs are submitted again, in order", lost_writes_and_syncs_are_submitted_again_in_order},
     {"a write is resubmitted only once", a_write_is_resubmitted_only_once},
     {"a ping waits until the server serves again", a_ping_waits_until_the_server_serves_again},
