@@ -68,6 +68,23 @@ int32_t zk_client_call(zk_client_t *client, int32_t opcode, const zk_record_desc
     return call(client, &request, reply_desc, reply, arena);
 }
 
+static void submit_encoded(void *client, int32_t opcode, zk_str_t body, zk_channel_done_fn_t *done, void *baton)
+{
+    const zk_client_request_t request = {.opcode = opcode, .raw = body};
+
+    zk_client_submit(client, &request, done, baton);
+}
+
+static void step(void *client)
+{
+    zk_client_step(client, STEP_MS);
+}
+
+zk_channel_t zk_client_channel(zk_client_t *client)
+{
+    return (zk_channel_t){submit_encoded, step, client};
+}
+
 /* A request without a watch. */
 static zk_client_request_t plain(int32_t opcode, const zk_record_desc_t *desc, const void *record)
 {

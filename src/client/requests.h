@@ -10,6 +10,10 @@
 
 #include "base/arena.h"
 #include "client/client.h"
+#include "wire/pipeline.h"
+
+/* For many requests at a time.  The chroot does not apply. */
+zk_channel_t zk_client_channel(zk_client_t *client);
 
 /* Any operation without a watch: send RECORD of kind DESC, and decode the answer as REPLY_DESC (NULL: not at all).  The
  * chroot does not apply. */

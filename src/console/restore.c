@@ -24,7 +24,7 @@ typedef struct restoring {
     int64_t intact_zxid; /* 0 unless `zxid` lies inside a deletion */
 } restoring_t;
 
-static void submit(void *owner, int32_t opcode, zk_str_t body, zk_subtree_done_fn_t *done, void *baton)
+static void submit(void *owner, int32_t opcode, zk_str_t body, zk_channel_done_fn_t *done, void *baton)
 {
     restoring_t *restoring = owner;
     zk_str_t answer = {NULL, 0};
@@ -161,7 +161,7 @@ static void refuse(restoring_t *restoring, const zk_note_t *note, int64_t transa
 static void compare_and_write(restoring_t *restoring)
 {
     const char *confirmed = zk_http_query(restoring->exchange, "confirm", 0);
-    const zk_subtree_session_t session = {submit, NULL, restoring}; /* no answer is left to wait for */
+    const zk_channel_t session = {submit, NULL, restoring}; /* no answer is left to wait for */
     int64_t digest = 0, transactions = 0;
     zk_note_t note = {""};
 

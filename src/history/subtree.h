@@ -13,16 +13,7 @@
 
 #include "base/status.h"
 #include "tree/tree.h"
-
-/* The answer to a request: BODY, valid during the call, follows the header. */
-typedef void zk_subtree_done_fn_t(void *baton, int32_t code, zk_str_t body);
-
-typedef struct zk_subtree_session {
-    /* Send the encoded BODY as OPCODE.  DONE(BATON) is called once: by this call, or by a later `step`. */
-    void (*submit)(void *owner, int32_t opcode, zk_str_t body, zk_subtree_done_fn_t *done, void *baton);
-    void (*step)(void *owner); /* wait a little for answers */
-    void *owner;
-} zk_subtree_session_t;
+#include "wire/pipeline.h"
 
 /* One znode of the past, and how the present one differs. */
 typedef struct zk_subtree_item {
@@ -43,7 +34,7 @@ typedef struct zk_subtree_item {
 } zk_subtree_item_t;
 
 typedef struct zk_subtree {
-    zk_subtree_session_t session;
+    zk_channel_t session;
     zk_subtree_item_t *items; /* parents first */
     size_t count;
     int64_t ephemerals; /* of the past, which are not restored */
@@ -53,7 +44,6 @@ typedef struct zk_subtree {
     int64_t low_counters; /* those whose counter is too far behind */
     int32_t refusal;      /* the answer that has made comparing or writing fail; else OK */
     zk_buffer_t path;     /* for messages */
-    zk_buffer_t request;
 } zk_subtree_t;
 
 /* The most numbers that are used up for one znode: each costs two operations. */
@@ -68,17 +58,13 @@ zk_str_t zk_subtree_scope(zk_str_t top);
 apr_status_t zk_subtree_list(zk_subtree_t *put, const zk_tree_t *tree, zk_str_t top, zk_note_t *note);
 
 /* Compare each of them with the one that SESSION finds.  Fails too if one of them is an ephemeral znode now. */
-apr_status_t zk_subtree_compare(zk_subtree_t *put, zk_subtree_session_t session, zk_note_t *note);
+apr_status_t zk_subtree_compare(zk_subtree_t *put, zk_channel_t session, zk_note_t *note);
 
 /* Is anything written for ITEM? */
 static inline bool zk_subtree_differs(const zk_subtree_item_t *item)
 {
     return item->is_missing || item->has_other_data || item->has_other_acl || item->skipped_numbers > 0;
 }
-
-/* Send RECORD of kind DESC as OPCODE. */
-void zk_subtree_submit(zk_subtree_t *put, int32_t opcode, const zk_record_desc_t *desc, const void *record,
-                       zk_subtree_done_fn_t *done, void *baton);
 
 void zk_subtree_free(zk_subtree_t *put);
 

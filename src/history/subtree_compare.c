@@ -14,21 +14,14 @@
 #include "wire/codec.h"
 #include "wire/opcode.h"
 
-enum { UNDER_WAY_MAX = 1000, SEQUENCE_DIGITS = 10 };
+enum { SEQUENCE_DIGITS = 10 };
 
-/* The questions that are under way. */
 typedef struct compare {
     zk_subtree_t *put;
-    int under_way;
     int32_t code; /* of the first failure */
     size_t failed;
     zk_arena_t *arena;
 } compare_t;
-
-typedef struct question {
-    compare_t *compare;
-    size_t item;
-} question_t;
 
 /* ---- the list ---- */
 
@@ -90,32 +83,28 @@ static void list(zk_subtree_t *put, const zk_znode_t *top)
 
 /* ---- answers ---- */
 
-static void failed(const question_t *question, int32_t code)
+static void failed(compare_t *compare, size_t i, int32_t code)
 {
-    compare_t *compare = question->compare;
-
     if (compare->code != ZK_CODE_OK)
         return;
     compare->code = code;
-    compare->failed = question->item;
+    compare->failed = i;
 }
 
-static void on_data(void *baton, int32_t code, zk_str_t body)
+static void on_data(void *baton, size_t i, int32_t code, zk_str_t body)
 {
-    question_t *question = baton;
-    compare_t *compare = question->compare;
-    zk_subtree_item_t *item = &compare->put->items[question->item];
+    compare_t *compare = baton;
+    zk_subtree_item_t *item = &compare->put->items[i];
     zk_reader_t reader = zk_reader(body.data, zk_str_size(body));
     zk_get_data_response_t answer;
 
-    compare->under_way--;
     zk_arena_reset(compare->arena);
     if (code == ZK_CODE_NO_NODE) {
         item->is_missing = true;
     } else if (code != ZK_CODE_OK) {
-        failed(question, code);
+        failed(compare, i, code);
     } else if (!zk_record_decode(&zk_record_get_data_response, &answer, &reader, compare->arena)) {
-        failed(question, ZK_CODE_MARSHALLING_ERROR);
+        failed(compare, i, ZK_CODE_MARSHALLING_ERROR);
     } else {
         item->has_other_data =
             !item->is_above && !zk_str_equal(answer.data, zk_znode_data(item->znode));
@@ -125,7 +114,6 @@ static void on_data(void *baton, int32_t code, zk_str_t body)
         /* Clients see twice the number of creations, less the present children. */
         item->counter = (answer.stat.cversion + answer.stat.num_children) / 2;
     }
-    zk_free(question);
 }
 
 /* A server shows the hash of a password as "x" to those who may not administer the znode. */
@@ -165,53 +153,30 @@ int32_t zk_subtree_perms(const zk_acl_vector_t *acl)
     return perms;
 }
 
-static void on_acl(void *baton, int32_t code, zk_str_t body)
+static void on_acl(void *baton, size_t i, int32_t code, zk_str_t body)
 {
-    question_t *question = baton;
-    compare_t *compare = question->compare;
-    zk_subtree_item_t *item = &compare->put->items[question->item];
+    compare_t *compare = baton;
+    zk_subtree_item_t *item = &compare->put->items[i];
     zk_reader_t reader = zk_reader(body.data, zk_str_size(body));
     zk_get_acl_response_t answer;
 
-    compare->under_way--;
     zk_arena_reset(compare->arena);
     if (code != ZK_CODE_OK) {
         if (code != ZK_CODE_NO_NODE)
-            failed(question, code);
+            failed(compare, i, code);
     } else if (!zk_record_decode(&zk_record_get_acl_response, &answer, &reader, compare->arena)) {
-        failed(question, ZK_CODE_MARSHALLING_ERROR);
+        failed(compare, i, ZK_CODE_MARSHALLING_ERROR);
     } else {
         item->has_other_acl = !is_same_acl(&zk_znode_acl(item->znode)->acl, &answer.acl);
         item->perms = zk_subtree_perms(&answer.acl);
         item->aversion = answer.stat.aversion;
     }
-    zk_free(question);
-}
-
-void zk_subtree_submit(zk_subtree_t *put, int32_t opcode, const zk_record_desc_t *desc, const void *record,
-                       zk_subtree_done_fn_t *done, void *baton)
-{
-    zk_buffer_t *body = &put->request;
-
-    zk_buffer_clear(body);
-    zk_record_encode(desc, record, body);
-    put->session.submit(put->session.owner, opcode, zk_str_n((const char *)zk_buffer_bytes(body), zk_buffer_size(body)),
-                        done, baton);
-}
-
-static void ask(compare_t *compare, size_t i, int32_t opcode, const zk_record_desc_t *desc,
-                const void *record, zk_subtree_done_fn_t *done)
-{
-    question_t *question = zk_malloc(sizeof(*question));
-
-    *question = (question_t){compare, i};
-    compare->under_way++;
-    zk_subtree_submit(compare->put, opcode, desc, record, done, question);
 }
 
 static void ask_all(compare_t *compare)
 {
     zk_subtree_t *put = compare->put;
+    zk_pipeline_t pipeline = {.channel = put->session, .baton = compare};
     size_t i;
 
     for (i = 0; i < put->count && compare->code == ZK_CODE_OK; i++) {
@@ -219,14 +184,11 @@ static void ask_all(compare_t *compare)
         const zk_get_data_request_t data = {path, false};
         const zk_get_acl_request_t acl = {path};
 
-        ask(compare, i, ZK_OP_GET_DATA, &zk_record_get_data_request, &data, on_data);
+        zk_pipeline_send(&pipeline, ZK_OP_GET_DATA, &zk_record_get_data_request, &data, on_data, i);
         if (!put->items[i].is_above)
-            ask(compare, i, ZK_OP_GET_ACL, &zk_record_get_acl_request, &acl, on_acl);
-        while (compare->under_way >= UNDER_WAY_MAX)
-            put->session.step(put->session.owner);
+            zk_pipeline_send(&pipeline, ZK_OP_GET_ACL, &zk_record_get_acl_request, &acl, on_acl, i);
     }
-    while (compare->under_way > 0)
-        put->session.step(put->session.owner);
+    zk_pipeline_finish(&pipeline);
 }
 
 /* ---- the sum ---- */
@@ -329,7 +291,7 @@ apr_status_t zk_subtree_list(zk_subtree_t *put, const zk_tree_t *tree, zk_str_t 
 {
     const zk_znode_t *znode = zk_tree_find(tree, top);
 
-    *put = (zk_subtree_t){.path = ZK_BUFFER_INIT, .request = ZK_BUFFER_INIT};
+    *put = (zk_subtree_t){.path = ZK_BUFFER_INIT};
     if (znode == NULL)
         return zk_note(note, ZK_E_NOT_FOUND, "there was no znode '%.*s' at that time",
                        (int)zk_str_size(top), top.data);
@@ -337,7 +299,7 @@ apr_status_t zk_subtree_list(zk_subtree_t *put, const zk_tree_t *tree, zk_str_t 
     return APR_SUCCESS;
 }
 
-apr_status_t zk_subtree_compare(zk_subtree_t *put, zk_subtree_session_t session, zk_note_t *note)
+apr_status_t zk_subtree_compare(zk_subtree_t *put, zk_channel_t session, zk_note_t *note)
 {
     compare_t compare = {.put = put};
 
@@ -365,6 +327,5 @@ void zk_subtree_free(zk_subtree_t *put)
 {
     zk_free(put->items);
     zk_buffer_free(&put->path);
-    zk_buffer_free(&put->request);
     *put = (zk_subtree_t){.items = NULL};
 }

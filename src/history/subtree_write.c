@@ -2,8 +2,8 @@
  *
  * Operations are collected in multi requests: what fits into one is restored as a whole or not at
  * all.  Existing znodes are changed only if they still have the version that was compared, so
- * nothing that a client wrote meanwhile is lost.  ACLs of existing znodes follow one by one, because
- * a multi cannot change them; the right to do so is checked before the first write.
+ * nothing that a client wrote meanwhile is lost.  Each ACL of an existing znode is a separate request, because
+ * a multi cannot change ACLs; the right to do so is checked before the first write.
  *
  * If no entry of an ACL grants a permission that the writes need, such as CREATE, the entries with ADMIN get it until
  * all is written.  They could grant it to themselves anyway.
@@ -28,6 +28,9 @@ enum { IMPOSSIBLE_VERSION = -2 };
 
 typedef struct writer {
     zk_subtree_t *put;
+    zk_pipeline_t pipeline;
+    int32_t code;  /* of the first failure */
+    size_t failed; /* its item */
     zk_buffer_t body;
     zk_buffer_t owners; /* index of the item of each operation in BODY, a size_t */
     zk_buffer_t child;  /* path of the child that uses up numbers */
@@ -35,56 +38,57 @@ typedef struct writer {
     int64_t transactions;
 } writer_t;
 
-typedef struct answer {
-    bool has_arrived;
-    int32_t code;
-    int32_t failed_code; /* of the operation that made a multi fail */
-    size_t failed;       /* its index */
-} answer_t;
-
 /* ---- requests ---- */
 
-/* Find the operation that made a multi fail: the others have RuntimeInconsistency or Ok. */
-static void find_failure(answer_t *answer, zk_str_t body)
+static void note_response(writer_t *writer, size_t item, int32_t code)
 {
-    zk_reader_t reader = zk_reader(body.data, zk_str_size(body));
-    zk_multi_header_t header;
-    size_t i;
-
-    for (i = 0; zk_record_decode(&zk_record_multi_header, &header, &reader, NULL) && !header.done;
-         i++) {
-        (void)zk_read_int(&reader); /* the code again */
-        if (header.err == ZK_CODE_OK || header.err == ZK_CODE_RUNTIME_INCONSISTENCY)
-            continue;
-        answer->failed_code = header.err;
-        answer->failed = i;
-        return;
+    if (code == ZK_CODE_OK) {
+        writer->transactions++;
+    } else if (writer->code == ZK_CODE_OK) {
+        writer->code = code;
+        writer->failed = item;
     }
 }
 
-static void on_answer(void *baton, int32_t code, zk_str_t body)
+/* Find the operation that made a multi fail: the others have RuntimeInconsistency or Ok. */
+static int32_t find_failure(zk_str_t body, size_t *operation)
 {
-    answer_t *answer = baton;
+    zk_reader_t reader = zk_reader(body.data, zk_str_size(body));
+    zk_multi_header_t header;
 
-    answer->has_arrived = true;
-    answer->code = code;
+    for (size_t i = 0; zk_record_decode(&zk_record_multi_header, &header, &reader, NULL) && !header.done; i++) {
+        (void)zk_read_int(&reader); /* the code again */
+        if (header.err == ZK_CODE_OK || header.err == ZK_CODE_RUNTIME_INCONSISTENCY)
+            continue;
+        *operation = i;
+        return header.err;
+    }
+    return ZK_CODE_OK;
+}
+
+static void on_multi(void *baton, size_t operation, int32_t code, zk_str_t body)
+{
+    writer_t *writer = baton;
+    size_t owner;
+
     if (code == ZK_CODE_OK && zk_str_size(body) >= 4 &&
         zk_get_u32((const uint8_t *)body.data) == UINT32_MAX) /* an error comes first */
-        find_failure(answer, body);
+        code = find_failure(body, &operation);
+    memcpy(&owner, zk_buffer_bytes(&writer->owners) + operation * sizeof(owner), sizeof(owner));
+    note_response(writer, owner, code);
 }
 
-/* Wait for ANSWER; returns its code, or that of the operation that failed. */
-static int32_t await(writer_t *writer, const answer_t *answer)
+/* Wait for all responses, and report the first failure. */
+static apr_status_t finish(writer_t *writer, zk_note_t *note)
 {
-    while (!answer->has_arrived)
-        writer->put->session.step(writer->put->session.owner);
-    return answer->code != ZK_CODE_OK ? answer->code : answer->failed_code;
-}
+    zk_subtree_t *put = writer->put;
 
-static apr_status_t explain(writer_t *writer, const zk_subtree_item_t *item, int32_t code, zk_note_t *note)
-{
-    writer->put->refusal = code;
-    return zk_note(note, APR_EGENERAL, "cannot write '%s': %s", zk_subtree_path(writer->put, item), zk_code_text(code));
+    zk_pipeline_finish(&writer->pipeline);
+    if (writer->code == ZK_CODE_OK)
+        return APR_SUCCESS;
+    put->refusal = writer->code;
+    return zk_note(note, APR_EGENERAL, "cannot write '%s': %s", zk_subtree_path(put, &put->items[writer->failed]),
+                   zk_code_text(writer->code));
 }
 
 bool zk_subtree_was_overtaken(const zk_subtree_t *put)
@@ -96,25 +100,18 @@ bool zk_subtree_was_overtaken(const zk_subtree_t *put)
 /* Send the operations collected so far. */
 static apr_status_t flush(writer_t *writer, zk_note_t *note)
 {
-    const zk_subtree_session_t *session = &writer->put->session;
-    answer_t answer = {.code = ZK_CODE_OK};
-    size_t owner;
-    int32_t code;
+    zk_buffer_t *body = &writer->body;
+    apr_status_t rv;
 
-    if (zk_buffer_size(&writer->body) == 0)
+    if (zk_buffer_size(body) == 0)
         return APR_SUCCESS;
-    zk_multi_end_encode(&writer->body);
-    session->submit(session->owner, ZK_OP_MULTI,
-                    zk_str_n((const char *)zk_buffer_bytes(&writer->body), zk_buffer_size(&writer->body)), on_answer,
-                    &answer);
-    code = await(writer, &answer);
-    memcpy(&owner, zk_buffer_bytes(&writer->owners) + answer.failed * sizeof(owner), sizeof(owner));
-    zk_buffer_clear(&writer->body);
+    zk_multi_end_encode(body);
+    zk_pipeline_send_raw(&writer->pipeline, ZK_OP_MULTI,
+                         zk_str_n((const char *)zk_buffer_bytes(body), zk_buffer_size(body)), on_multi, 0);
+    rv = finish(writer, note);
+    zk_buffer_clear(body);
     zk_buffer_clear(&writer->owners);
-    if (code != ZK_CODE_OK)
-        return explain(writer, &writer->put->items[owner], code, note);
-    writer->transactions++;
-    return APR_SUCCESS;
+    return rv;
 }
 
 /* Add an operation of ITEM that takes about SIZE bytes more than usual. */
@@ -182,71 +179,62 @@ static zk_acl_vector_t interim_acl(writer_t *writer, const zk_subtree_item_t *it
     return acl;
 }
 
-static int32_t call_set_acl(writer_t *writer, const zk_subtree_item_t *item, zk_acl_vector_t acl, int32_t version)
+static void send_acl(writer_t *writer, size_t i, zk_acl_vector_t acl, int32_t version, zk_pipeline_done_fn_t *done)
 {
-    const zk_set_acl_request_t record = {zk_str(zk_subtree_path(writer->put, item)), acl, version};
-    answer_t answer = {.code = ZK_CODE_OK};
+    const zk_set_acl_request_t record = {zk_str(zk_subtree_path(writer->put, &writer->put->items[i])), acl, version};
 
-    zk_subtree_submit(writer->put, ZK_OP_SET_ACL, &zk_record_set_acl_request, &record, on_answer, &answer);
-    return await(writer, &answer);
+    zk_pipeline_send(&writer->pipeline, ZK_OP_SET_ACL, &zk_record_set_acl_request, &record, done, i);
 }
 
-static apr_status_t set_acl(writer_t *writer, zk_subtree_item_t *item, zk_acl_vector_t acl, zk_note_t *note)
+static void on_acl_set(void *baton, size_t i, int32_t code, zk_str_t body)
 {
-    int32_t code = call_set_acl(writer, item, acl, item->aversion);
+    writer_t *writer = baton;
 
-    if (code != ZK_CODE_OK)
-        return explain(writer, item, code, note);
-    item->aversion++;
-    writer->transactions++;
-    return APR_SUCCESS;
+    (void)body;
+    writer->put->items[i].aversion += code == ZK_CODE_OK;
+    note_response(writer, i, code);
+}
+
+static void on_acl_checked(void *baton, size_t i, int32_t code, zk_str_t body)
+{
+    (void)body;
+    if (code != ZK_CODE_BAD_VERSION)
+        note_response(baton, i, code);
 }
 
 /* May all ACLs that exist be changed?  Servers check the right before the version. */
 static apr_status_t check_acl_rights(writer_t *writer, zk_note_t *note)
 {
-    size_t i;
-
-    for (i = 0; i < writer->put->count; i++) {
+    for (size_t i = 0; i < writer->put->count && writer->code == ZK_CODE_OK; i++) {
         const zk_subtree_item_t *item = &writer->put->items[i];
-        int32_t code;
 
-        if (item->is_missing || !(item->has_other_acl || needs_interim_acl(item)))
-            continue;
-        code = call_set_acl(writer, item, *old_acl(item), IMPOSSIBLE_VERSION);
-        if (code != ZK_CODE_BAD_VERSION)
-            return explain(writer, item, code, note);
+        if (!item->is_missing && (item->has_other_acl || needs_interim_acl(item)))
+            send_acl(writer, i, *old_acl(item), IMPOSSIBLE_VERSION, on_acl_checked);
     }
-    return APR_SUCCESS;
+    return finish(writer, note);
 }
 
 /* Give an interim ACL to the znodes that exist and need one. */
 static apr_status_t set_interim_acls(writer_t *writer, zk_note_t *note)
 {
-    apr_status_t rv = APR_SUCCESS;
-    size_t i;
-
-    for (i = 0; i < writer->put->count && rv == APR_SUCCESS; i++) {
-        zk_subtree_item_t *item = &writer->put->items[i];
+    for (size_t i = 0; i < writer->put->count && writer->code == ZK_CODE_OK; i++) {
+        const zk_subtree_item_t *item = &writer->put->items[i];
 
         if (!item->is_missing && needs_interim_acl(item))
-            rv = set_acl(writer, item, interim_acl(writer, item), note);
+            send_acl(writer, i, interim_acl(writer, item), item->aversion, on_acl_set);
     }
-    return rv;
+    return finish(writer, note);
 }
 
 static apr_status_t set_old_acls(writer_t *writer, zk_note_t *note)
 {
-    apr_status_t rv = APR_SUCCESS;
-    size_t i;
-
-    for (i = 0; i < writer->put->count && rv == APR_SUCCESS; i++) {
-        zk_subtree_item_t *item = &writer->put->items[i];
+    for (size_t i = 0; i < writer->put->count && writer->code == ZK_CODE_OK; i++) {
+        const zk_subtree_item_t *item = &writer->put->items[i];
 
         if (needs_interim_acl(item) ? added_perms(item) != 0 : item->has_other_acl)
-            rv = set_acl(writer, item, *old_acl(item), note);
+            send_acl(writer, i, *old_acl(item), item->aversion, on_acl_set);
     }
-    return rv;
+    return finish(writer, note);
 }
 
 /* ---- one znode ---- */
@@ -311,8 +299,7 @@ static apr_status_t set_data(writer_t *writer, size_t i, zk_note_t *note)
 
 apr_status_t zk_subtree_write(zk_subtree_t *put, int64_t *transactions, zk_note_t *note)
 {
-    writer_t writer = {
-        .put = put, .body = ZK_BUFFER_INIT, .owners = ZK_BUFFER_INIT, .child = ZK_BUFFER_INIT, .acl = ZK_BUFFER_INIT};
+    writer_t writer = {.put = put, .pipeline = {.channel = put->session, .baton = &writer}};
     apr_status_t rv = check_acl_rights(&writer, note);
     size_t i;
 

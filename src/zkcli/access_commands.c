@@ -65,11 +65,30 @@ static void keep_path(zk_shell_t *shell, zk_str_t path, void *baton)
         apr_pstrdup(shell->scratch, path.data);
 }
 
+typedef struct acl_change {
+    zk_shell_t *shell;
+    const apr_array_header_t *paths;
+} acl_change_t;
+
+static void on_acl_set(void *baton, size_t item, int32_t code, zk_str_t body)
+{
+    const acl_change_t *change = baton;
+    const char *path = APR_ARRAY_IDX(change->paths, item, const char *);
+
+    (void)body;
+    if (change->shell->options.is_quiet)
+        zk_cli_finish(change->shell, code, path);
+    else if (code != ZK_CODE_OK) /* no line end, as in upstream */
+        zk_cli_print_code(&change->shell->out, code, path);
+}
+
 /* setAcl -R: PATH and everything below it; znodes that refuse are named and skipped.  The whole
  * subtree is listed before the first change, because a change may forbid listing. */
 static int set_acl_below(zk_shell_t *shell, const char *path, const char *text, int32_t version)
 {
     apr_array_header_t *paths = apr_array_make(shell->scratch, 64, sizeof(const char *));
+    acl_change_t change = {shell, paths};
+    zk_pipeline_t pipeline = {.channel = zk_client_channel(shell->client), .baton = &change};
     zk_buffer_t repeated = ZK_BUFFER_INIT; /* messages that were printed already */
     zk_arena_t *kept = zk_arena_create();
     zk_acl_vector_t acl;
@@ -83,17 +102,14 @@ static int set_acl_below(zk_shell_t *shell, const char *path, const char *text, 
         code = zk_cli_visit_below(shell, path, false, keep_path, paths, &path);
     zk_cli_parse_acl(&acl, text, &repeated, kept);
     for (i = 0; i < paths->nelts && code == ZK_CODE_OK; i++) {
-        const char *at = APR_ARRAY_IDX(paths, i, const char *);
-        int32_t refused;
+        zk_set_acl_request_t request = {zk_str(APR_ARRAY_IDX(paths, i, const char *)), acl, version};
 
         zk_cli_show_progress(shell, "setAcl: %d of %d znodes", i, paths->nelts);
         zk_arena_reset(shell->arena);
-        refused = zk_client_set_acl(shell->client, zk_str(at), acl, version, NULL, shell->arena);
-        if (shell->options.is_quiet)
-            zk_cli_finish(shell, refused, at);
-        else if (refused != ZK_CODE_OK) /* no line end, as in upstream */
-            zk_cli_print_code(&shell->out, refused, at);
+        request.path = zk_client_path_absolute(zk_client_chroot(shell->client), request.path, shell->arena);
+        zk_pipeline_send(&pipeline, ZK_OP_SET_ACL, &zk_record_set_acl_request, &request, on_acl_set, (size_t)i);
     }
+    zk_pipeline_finish(&pipeline);
     zk_buffer_free(&repeated);
     zk_arena_destroy(kept);
     return zk_cli_finish(shell, code, path);

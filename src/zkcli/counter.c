@@ -1,4 +1,4 @@
-/* counter.c -- raises the counter of sequential names by creating and deleting children.
+/* counter.c -- raises the counters of sequential names by creating and deleting children.
  *
  * Facts: upstream PrepRequestProcessor.pRequest2TxnCreate (each create raises the parent's
  * counter), DataNode.copyStat (the value that clients see). */
@@ -17,91 +17,87 @@
 #include "wire/opcode.h"
 
 /* Pairs in one transaction, and bytes of their paths. */
-enum { PAIRS_MAX = 500, BATCH_BYTES_MAX = 256 * 1024, STEP_MS = 100 };
+enum { PAIRS_MAX = 500, BATCH_BYTES_MAX = 256 * 1024 };
 
-typedef struct counter_answer {
-    bool has_arrived;
-    int32_t code;
-} counter_answer_t;
-
-static void on_answer(void *baton, int32_t code, zk_str_t body)
+static void on_stat(void *baton, size_t item, int32_t code, zk_str_t body)
 {
-    counter_answer_t *answer = baton;
+    zk_cli_counter_t *counter = (zk_cli_counter_t *)baton + item;
+    zk_reader_t reader = zk_reader(body.data, zk_str_size(body));
+    zk_stat_t stat;
 
-    answer->has_arrived = true;
-    answer->code = code == ZK_CODE_OK ? zk_multi_code(body) : code;
+    counter->code = code;
+    if (code != ZK_CODE_OK)
+        return;
+    if (zk_record_decode(&zk_record_stat, &stat, &reader, NULL))
+        counter->found = zk_cli_next_sequence(&stat);
+    else
+        counter->code = ZK_CODE_MARSHALLING_ERROR;
+}
+
+static void on_raised(void *baton, size_t item, int32_t code, zk_str_t body)
+{
+    zk_cli_counter_t *counter = (zk_cli_counter_t *)baton + item;
+
+    if (counter->code == ZK_CODE_OK)
+        counter->code = code == ZK_CODE_OK ? zk_multi_code(body) : code;
 }
 
 /* Create and delete CHILD, a path with the chroot, COUNT times. */
-static int32_t create_and_delete(zk_shell_t *shell, zk_str_t child, int count)
+static void create_and_delete(zk_pipeline_t *pipeline, size_t item, zk_str_t child, int64_t count)
 {
-    zk_client_request_t request = {ZK_OP_MULTI, NULL,          NULL,
-                                   ZK_STR_NULL, ZK_WATCH_NONE, ZK_STR_NULL};
     zk_create_request_t create = {child, zk_str(""), zk_client_acl_open(), ZK_CREATE_PERSISTENT};
     zk_delete_request_t delete_ = {child, -1};
     zk_buffer_t body = ZK_BUFFER_INIT;
-    counter_answer_t answer = {false, ZK_CODE_OK};
-    int i;
 
-    for (i = 0; i < count; i++) {
+    for (int64_t i = 0; i < count; i++) {
         zk_multi_header_encode(&body, ZK_OP_CREATE, false, -1);
         zk_record_encode(&zk_record_create_request, &create, &body);
         zk_multi_header_encode(&body, ZK_OP_DELETE, false, -1);
         zk_record_encode(&zk_record_delete_request, &delete_, &body);
     }
     zk_multi_end_encode(&body);
-    request.raw = zk_str_n((const char *)zk_buffer_bytes(&body), zk_buffer_size(&body));
-    zk_client_submit(shell->client, &request, on_answer, &answer);
+    zk_pipeline_send_raw(pipeline, ZK_OP_MULTI, zk_str_n((const char *)zk_buffer_bytes(&body), zk_buffer_size(&body)),
+                         on_raised, item);
     zk_buffer_free(&body);
-    while (!answer.has_arrived)
-        zk_client_step(shell->client, STEP_MS);
-    return answer.code;
 }
 
-/* Make an unused name. */
-static const char *make_name(zk_shell_t *shell)
+/* PATH with the chroot, until the next call. */
+static zk_str_t absolute(zk_shell_t *shell, const char *path)
 {
-    uint32_t number = 0;
-
-    plat_random_bytes(&number, sizeof(number));
-    return apr_psprintf(shell->scratch, "counter-%08x", (unsigned)number);
-}
-
-int32_t zk_cli_raise_counter(zk_shell_t *shell, const char *path, int32_t target, int32_t gap_max,
-                             int32_t *next, bool *is_too_far)
-{
-    const char *prefix = path[1] == '\0' ? "" : path;
-    zk_str_t child;
-    zk_stat_t stat;
-    int64_t done = 0;
-    int64_t gap;
-    int pairs_max;
-    int32_t code;
-
-    *is_too_far = false;
     zk_arena_reset(shell->arena);
-    code = zk_client_exists(shell->client, zk_str(path), false, &stat, shell->arena);
-    if (code != ZK_CODE_OK)
-        return code;
-    *next = zk_cli_next_sequence(&stat);
-    gap = (int64_t)target - *next;
-    *is_too_far = gap > gap_max;
-    if (*is_too_far)
-        return ZK_CODE_OK;
-    child = zk_client_path_absolute(
-        zk_client_chroot(shell->client),
-        zk_str(apr_pstrcat(shell->scratch, prefix, "/", make_name(shell), NULL)), shell->arena);
-    pairs_max = (int)(BATCH_BYTES_MAX / (2 * zk_str_size(child) + 100));
-    pairs_max = pairs_max > PAIRS_MAX ? PAIRS_MAX : pairs_max < 1 ? 1 : pairs_max;
-    while (done < gap && !plat_interrupt_seen()) {
-        int pairs = gap - done < pairs_max ? (int)(gap - done) : pairs_max;
+    return zk_client_path_absolute(zk_client_chroot(shell->client), zk_str(path), shell->arena);
+}
 
+/* Send the transactions that raise counter number ITEM.  UNUSED makes a name that no child has. */
+static void raise_one(zk_shell_t *shell, zk_pipeline_t *pipeline, size_t item, uint32_t unused)
+{
+    const zk_cli_counter_t *counter = (zk_cli_counter_t *)pipeline->baton + item;
+    zk_str_t child = absolute(shell, apr_psprintf(shell->scratch, "%s/counter-%08x",
+                                                  counter->path[1] == '\0' ? "" : counter->path, (unsigned)unused));
+    int64_t gap = (int64_t)counter->target - counter->found;
+    int64_t pairs = (int64_t)(BATCH_BYTES_MAX / (2 * zk_str_size(child) + 100));
+
+    pairs = pairs > PAIRS_MAX ? PAIRS_MAX : pairs < 1 ? 1 : pairs;
+    for (int64_t done = 0; done < gap && counter->code == ZK_CODE_OK && !plat_interrupt_seen(); done += pairs) {
         zk_cli_show_progress(shell, "import: raising a counter, %ld of %ld", (long)done, (long)gap);
-        code = create_and_delete(shell, child, pairs);
-        if (code != ZK_CODE_OK)
-            return code;
-        done += pairs;
-        *next += pairs;
+        create_and_delete(pipeline, item, child, gap - done < pairs ? gap - done : pairs);
     }
-    return ZK_CODE_OK;
+}
+
+void zk_cli_raise_counters(zk_shell_t *shell, zk_cli_counter_t *counters, size_t count, int32_t gap_max)
+{
+    zk_pipeline_t pipeline = {.channel = zk_client_channel(shell->client), .baton = counters};
+    uint32_t unused = 0;
+
+    for (size_t i = 0; i < count && !plat_interrupt_seen(); i++) {
+        const zk_exists_request_t request = {absolute(shell, counters[i].path), false};
+
+        zk_pipeline_send(&pipeline, ZK_OP_EXISTS, &zk_record_exists_request, &request, on_stat, i);
+    }
+    zk_pipeline_finish(&pipeline);
+    plat_random_bytes(&unused, sizeof(unused));
+    for (size_t i = 0; i < count; i++)
+        if ((int64_t)counters[i].target - counters[i].found <= gap_max)
+            raise_one(shell, &pipeline, i, unused);
+    zk_pipeline_finish(&pipeline);
 }

@@ -1,4 +1,4 @@
-/* counter.h -- raises the counter of sequential names by creating and deleting children.
+/* counter.h -- raises the counters of sequential names by creating and deleting children.
  *
  * The server counts the children ever created under a znode and does not let clients set that
  * count; it can only be raised by creating a child and deleting it again.  Both are done in one
@@ -6,15 +6,18 @@
 #ifndef ZK_ZKCLI_COUNTER_H
 #define ZK_ZKCLI_COUNTER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "zkcli/shell.h"
 
-/* Raise the counter of PATH, so that its next sequential child gets at least the number TARGET.
- * *NEXT is the number that it gets now.  If more than GAP_MAX are missing, does nothing and sets
- * *IS_TOO_FAR.  Returns the code of the first failure; Ctrl+C ends it early with OK. */
-int32_t zk_cli_raise_counter(zk_shell_t *shell, const char *path, int32_t target, int32_t gap_max,
-                             int32_t *next, bool *is_too_far);
+typedef struct zk_cli_counter {
+    const char *path;
+    int32_t target; /* the least number that the next sequential child must get */
+    int32_t found;  /* result: the number that it would have got */
+    int32_t code;   /* result: the first failure */
+} zk_cli_counter_t;
+
+/* Raise the COUNT COUNTERS, except those that are more than GAP_MAX below their target.  Ctrl+C stops it early. */
+void zk_cli_raise_counters(zk_shell_t *shell, zk_cli_counter_t *counters, size_t count, int32_t gap_max);
 
 #endif

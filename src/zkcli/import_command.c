@@ -43,12 +43,6 @@ typedef struct open_znode {
     int64_t children; /* that were sent: its counter is at least that */
 } open_znode_t;
 
-/* A counter that may have to be raised. */
-typedef struct raise {
-    const char *path;
-    int32_t next_sequence;
-} raise_t;
-
 /* ---- failures ---- */
 
 /* A hint for the user about CODE, or NULL. */
@@ -275,12 +269,9 @@ static void close_znode(zk_cli_import_t *import)
 {
     open_znode_t *closed = apr_array_pop(import->open);
 
-    if (closed->next_sequence > closed->children) {
-        raise_t *raise = &APR_ARRAY_PUSH(import->raises, raise_t);
-
-        raise->path = apr_pstrdup(import->shell->scratch, closed->path);
-        raise->next_sequence = closed->next_sequence;
-    }
+    if (closed->next_sequence > closed->children)
+        APR_ARRAY_PUSH(import->raises, zk_cli_counter_t) = (zk_cli_counter_t){
+            .path = apr_pstrdup(import->shell->scratch, closed->path), .target = closed->next_sequence};
     zk_free(closed->path);
 }
 
@@ -310,26 +301,23 @@ static void open_znode(zk_cli_import_t *import, const char *path, int32_t next_s
 static bool raise_counters(zk_cli_import_t *import)
 {
     zk_buffer_t *err = &import->shell->err;
+    zk_cli_counter_t *counters = (void *)import->raises->elts;
     bool is_done = true;
-    int i;
 
-    for (i = 0; i < import->raises->nelts && !plat_interrupt_seen(); i++) {
-        const raise_t *raise = &APR_ARRAY_IDX(import->raises, i, raise_t);
-        bool is_too_far;
-        int32_t next = 0;
-        int32_t code = zk_cli_raise_counter(import->shell, raise->path, raise->next_sequence,
-                                            import->gap_max, &next, &is_too_far);
+    zk_cli_raise_counters(import->shell, counters, (size_t)import->raises->nelts, import->gap_max);
+    for (int i = 0; i < import->raises->nelts && !plat_interrupt_seen(); i++) {
+        const zk_cli_counter_t *counter = &counters[i];
+        int64_t gap = (int64_t)counter->target - counter->found;
 
-        if (code == ZK_CODE_OK && !is_too_far)
+        if (counter->code == ZK_CODE_OK && gap <= import->gap_max)
             continue;
         is_done = false;
-        zk_buffer_printf(err, "import: the counter of %s is not %" PRId32 " as in the file: ",
-                         raise->path, raise->next_sequence);
-        if (is_too_far)
-            zk_buffer_printf(err, "it is %" PRId32 ", and -g %" PRId32 " would be needed\n", next,
-                             raise->next_sequence - next);
+        zk_buffer_printf(err, "import: the counter of %s is not %" PRId32 " as in the file: ", counter->path,
+                         counter->target);
+        if (counter->code == ZK_CODE_OK)
+            zk_buffer_printf(err, "it is %" PRId32 ", and -g %" PRId64 " would be needed\n", counter->found, gap);
         else
-            zk_cli_finish(import->shell, code, raise->path);
+            zk_cli_finish(import->shell, counter->code, counter->path);
     }
     return is_done;
 }
@@ -489,7 +477,7 @@ int zk_cli_run_import(zk_shell_t *shell, const zk_arguments_t *arguments)
     }
     import.arena = zk_arena_create();
     import.open = apr_array_make(shell->scratch, 16, sizeof(open_znode_t));
-    import.raises = apr_array_make(shell->scratch, 16, sizeof(raise_t));
+    import.raises = apr_array_make(shell->scratch, 16, sizeof(zk_cli_counter_t));
     exit_code = run(&import, arguments);
     zk_cli_lines_close(&import.lines);
     zk_arena_destroy(import.arena);

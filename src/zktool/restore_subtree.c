@@ -13,13 +13,13 @@
 #include "base/plat.h"
 #include "cli/connect.h"
 #include "cli/prompt.h"
-#include "client/client.h"
+#include "client/requests.h"
 #include "history/deletion.h"
 #include "history/subtree.h"
 #include "zktool/at.h"
 #include "zktool/history_files.h"
 
-enum { LINES_MAX = 50, STEP_MS = 1000 };
+enum { LINES_MAX = 50 };
 
 /* ---- what would change ---- */
 
@@ -115,18 +115,6 @@ static int write_all(const zk_tool_t *tool, zk_subtree_t *put)
 
 /* ---- the command ---- */
 
-static void submit(void *client, int32_t opcode, zk_str_t body, zk_subtree_done_fn_t *done, void *baton)
-{
-    const zk_client_request_t request = {.opcode = opcode, .raw = body};
-
-    zk_client_submit(client, &request, done, baton);
-}
-
-static void step(void *client)
-{
-    zk_client_step(client, STEP_MS);
-}
-
 /* Compare PUT with the ensemble, or if IS_WRITE, write it.  Each has its own session, because one would expire while
  * the operator thinks.  Returns an exit code. */
 static int run_session(const zk_tool_t *tool, const zk_tool_subtree_t *words, zk_subtree_t *put, bool is_write)
@@ -137,7 +125,7 @@ static int run_session(const zk_tool_t *tool, const zk_tool_subtree_t *words, zk
 
     if (zk_connector_open(&client, &words->connector, words->into, tool->pool, &note) != APR_SUCCESS)
         return zk_tool_report(tool, &note);
-    put->session = (zk_subtree_session_t){submit, step, client};
+    put->session = zk_client_channel(client);
     if (is_write)
         code = write_all(tool, put);
     else if (zk_subtree_compare(put, put->session, &note) != APR_SUCCESS)

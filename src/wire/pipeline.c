@@ -1,0 +1,54 @@
+/* pipeline.c -- keeps many requests in flight, so that a command on many znodes does not wait for each of them. */
+#include "wire/pipeline.h"
+
+#include "base/status.h"
+
+enum { REQUESTS_MAX = 1000, BYTES_MAX = 4 * 1024 * 1024 };
+
+typedef struct pipeline_request {
+    zk_pipeline_t *pipeline;
+    zk_pipeline_done_fn_t *done;
+    size_t item, bytes;
+} pipeline_request_t;
+
+static void on_response(void *baton, int32_t code, zk_str_t body)
+{
+    pipeline_request_t *request = baton;
+    zk_pipeline_t *pipeline = request->pipeline;
+
+    pipeline->in_flight--;
+    pipeline->bytes_in_flight -= request->bytes;
+    request->done(pipeline->baton, request->item, code, body);
+    zk_free(request);
+}
+
+void zk_pipeline_send_raw(zk_pipeline_t *pipeline, int32_t opcode, zk_str_t body, zk_pipeline_done_fn_t *done,
+                          size_t item)
+{
+    pipeline_request_t *request = zk_malloc(sizeof(*request));
+
+    while (pipeline->in_flight >= REQUESTS_MAX || pipeline->bytes_in_flight >= BYTES_MAX)
+        pipeline->channel.step(pipeline->channel.owner);
+    *request = (pipeline_request_t){pipeline, done, item, zk_str_size(body)};
+    pipeline->in_flight++;
+    pipeline->bytes_in_flight += request->bytes;
+    pipeline->channel.submit(pipeline->channel.owner, opcode, body, on_response, request);
+}
+
+void zk_pipeline_send(zk_pipeline_t *pipeline, int32_t opcode, const zk_record_desc_t *desc, const void *record,
+                      zk_pipeline_done_fn_t *done, size_t item)
+{
+    zk_buffer_t *body = &pipeline->encoded;
+
+    zk_buffer_clear(body);
+    zk_record_encode(desc, record, body);
+    zk_pipeline_send_raw(pipeline, opcode, zk_str_n((const char *)zk_buffer_bytes(body), zk_buffer_size(body)), done,
+                         item);
+}
+
+void zk_pipeline_finish(zk_pipeline_t *pipeline)
+{
+    while (pipeline->in_flight > 0)
+        pipeline->channel.step(pipeline->channel.owner);
+    zk_buffer_free(&pipeline->encoded);
+}
