@@ -5,7 +5,8 @@
  * After a failure it tries again, less and less often.
  *
  * Twice per archive.maxAge it takes a checkpoint: it copies the committed part of the active log over the previous
- * copy, so that a quiet server adds no files.
+ * copy, so that a quiet server adds few files.  When such a copy is large, or consists mostly of records that were
+ * already archived, the server starts a new log.  The bytes written therefore stay in proportion to the changes.
  *
  * Invariants
  *   1. The number in paddock.archive rises only after the copy of a file was read again.
@@ -43,7 +44,9 @@ enum {
     SLOW_MS = 600000, /* without a complete file, or with too many logs that wait */
     SLOW_LOGS = 16,
     STALL_MS_MAX = 2000,
-    ACTIVE_BYTES_MAX = 8 << 20, /* a larger active log is not copied again, but finished */
+    ACTIVE_BYTES_MAX = 2 << 20, /* a larger active log is not copied again, but finished */
+    SMALL_LOG_BYTES = 128 << 10, /* so is a log above this size ... */
+    COPY_TO_GROWTH_MAX = 16,     /* ... if a copy is this many times as large as its new part */
     SNAPSHOTS_KEPT_MIN = 4, /* after a jump of the clock, all earlier ones look expired */
     SHARES_OF_KEEP = 30 /* an archived snapshot at least each 30th of archive.keep */
 };
@@ -72,6 +75,7 @@ struct zk_archive {
     zk_archive_checkpoint_t checkpoint;
     int64_t checkpoint_ms;    /* when the last one was taken */
     commit_sample_t previous; /* of the last idle pass */
+    zk_archive_copy_t active; /* the last copy of an active log */
     zk_archive_place_t place; /* folder NULL: not found yet */
     zk_archive_plan_t plan;
     int64_t told_ms, retry_ms, expire_ms, saved_ms;
@@ -167,7 +171,22 @@ static void tell_copied(const zk_data_file_t *file, const zk_archive_copy_t *cop
                 file->name, copy->bytes / 1000, copy->packed_bytes / 1000, took_ms);
 }
 
-static apr_status_t carry_out(zk_archive_t *archive, const zk_archive_step_t *step,
+/* Whether the last checkpoint has already copied all records of LOG, which is now finished. */
+static bool is_in_checkpoint(const zk_archive_t *archive, const zk_archive_files_t *files, const zk_data_file_t *log,
+                             apr_pool_t *scratch)
+{
+    const zk_archive_copy_t *copy = &archive->active;
+    const char *path = apr_pstrcat(scratch, archive->place.folder, "/", log->name, ".gz", NULL);
+    bool has_successor = false;
+    apr_finfo_t info;
+
+    for (size_t i = 1; i < files->logs_count; i++)
+        has_successor |= files->logs[i - 1].zxid == log->zxid && files->logs[i].zxid == copy->last_zxid + 1;
+    return has_successor && copy->first_zxid == log->zxid && !copy->is_damaged &&
+           apr_stat(&info, path, APR_FINFO_SIZE, scratch) == APR_SUCCESS && info.size == copy->packed_bytes;
+}
+
+static apr_status_t carry_out(zk_archive_t *archive, const zk_archive_files_t *files, const zk_archive_step_t *step,
                               apr_pool_t *scratch, zk_note_t *note)
 {
     const char *folder = archive->place.folder;
@@ -175,7 +194,9 @@ static apr_status_t carry_out(zk_archive_t *archive, const zk_archive_step_t *st
     zk_archive_copy_t copy = {0};
     apr_status_t rv = APR_SUCCESS;
 
-    if (step->kind != ZK_ARCHIVE_SKIP)
+    if (step->kind == ZK_ARCHIVE_LOG && is_in_checkpoint(archive, files, &step->file, scratch))
+        copy = archive->active;
+    else if (step->kind != ZK_ARCHIVE_SKIP)
         rv = (step->kind == ZK_ARCHIVE_LOG ? zk_archive_copy_log : zk_archive_copy_snapshot)(
             &copy, &step->file, folder, &archive->is_stopped, scratch, note);
     if (rv != APR_SUCCESS)
@@ -246,6 +267,15 @@ static void advance(int64_t *value, int64_t to)
         *value = to;
 }
 
+/* Whether it is too wasteful to replace COPY, of the active log, once more.  It has replaced PREVIOUS. */
+static bool is_wasteful(const zk_archive_copy_t *copy, const zk_archive_copy_t *previous)
+{
+    int64_t growth = copy->bytes - (copy->first_zxid == previous->first_zxid ? previous->bytes : 0);
+
+    return copy->bytes > ACTIVE_BYTES_MAX ||
+           (copy->bytes > SMALL_LOG_BYTES && copy->bytes > growth * COPY_TO_GROWTH_MAX);
+}
+
 /* All finished files are archived: add the active log up to COMMITTED_ZXID, and advance the checkpoint's zxid. */
 static apr_status_t copy_active_log(zk_archive_t *archive, const zk_archive_files_t *files, int64_t committed_zxid,
                                     apr_pool_t *scratch, zk_note_t *note)
@@ -264,11 +294,12 @@ static apr_status_t copy_active_log(zk_archive_t *archive, const zk_archive_file
         return APR_SUCCESS;
     rv = zk_archive_copy_active_log(&copy, &files->logs[log], *zxid, committed_zxid, archive->place.folder,
                                     &archive->is_stopped, scratch, note);
-    if (rv != APR_SUCCESS)
+    if (rv != APR_SUCCESS || copy.bytes == 0)
         return rv;
     (void)plat_dir_sync(archive->place.folder); /* as in save_progress */
     advance(zxid, copy.last_zxid);
-    atomic_store(&archive->wants_new_log, copy.bytes > ACTIVE_BYTES_MAX);
+    atomic_store(&archive->wants_new_log, is_wasteful(&copy, &archive->active));
+    archive->active = copy;
     return APR_SUCCESS;
 }
 
@@ -337,7 +368,7 @@ static apr_status_t one_pass(zk_archive_t *archive, bool *is_idle, apr_pool_t *s
         return rv;
     *is_idle = step.kind == ZK_ARCHIVE_NOTHING;
     if (!*is_idle)
-        rv = carry_out(archive, &step, scratch, note);
+        rv = carry_out(archive, &files, &step, scratch, note);
     if (rv == APR_SUCCESS && (*is_idle || plat_monotonic_ms() - archive->saved_ms >= LOOK_MS))
         rv = save_progress(archive, scratch, note);
     if (rv == APR_SUCCESS && *is_idle)

@@ -98,6 +98,17 @@ def test_a_quiet_server_archives_its_writes_in_one_file(build, archive):
     write_until(client, lambda: len(logs(server)) > 1, 'a new log after a large one', 1)
 
 
+def test_small_writes_do_not_copy_a_long_log_again_and_again(ours, archive):
+    server = Server(ours, {'archive.dir': archive, 'archive.maxAge': '2s'}).start()
+    client, copies = Client(server), set()
+    client.create('/large', os.urandom(900000))
+    for number in range(5):
+        client.create('/small%d' % number)
+        wait_for(lambda number=number: folders_with(archive, '/small%d' % number), 'the write in the archive')
+        copies.add((archive / 'standalone/log.1.gz').stat().st_mtime_ns)
+    assert len(copies) <= 3
+
+
 # ---- an archive that fails
 
 def assert_waits_and_goes_on(server, archive, message, repair):
