@@ -285,6 +285,16 @@ int32_t zk_client_add_watch(zk_client_t *client, zk_str_t path, int32_t mode, zk
     return call(client, &request, NULL, NULL, arena);
 }
 
+int64_t zk_client_search_log(zk_client_t *client, zk_log_search_t search, zk_arena_t *arena)
+{
+    const zk_search_request_t record = {{zk_str("/"), false, -1, 0}, search};
+    zk_changes_response_t response;
+    int32_t code = zk_client_call(client, ZK_OP_CHANGES, &zk_record_search_request, &record,
+                                  &zk_record_changes_response, &response, arena);
+
+    return code == ZK_CODE_OK && response.zxid > 0 ? response.zxid : 0;
+}
+
 int32_t zk_client_get_changes(zk_client_t *client, zk_str_t path, bool subtree, int64_t after_zxid,
                               zk_changes_response_t *response, zk_arena_t *arena)
 {

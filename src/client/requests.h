@@ -54,6 +54,9 @@ int32_t zk_client_add_watch(zk_client_t *client, zk_str_t path, int32_t mode, zk
 int32_t zk_client_get_changes(zk_client_t *client, zk_str_t path, bool subtree, int64_t after_zxid,
                               zk_changes_response_t *response, zk_arena_t *arena);
 
+/* The zxid of the last transaction in the server's log up to SEARCH; 0 if there is none, or the server cannot tell. */
+int64_t zk_client_search_log(zk_client_t *client, zk_log_search_t search, zk_arena_t *arena);
+
 /* Count all descendants of PATH. */
 int32_t zk_client_count_descendants(zk_client_t *client, zk_str_t path, int32_t *count,
                                     zk_arena_t *arena);

@@ -1,7 +1,8 @@
 /* past_changes.c -- lists what has happened to a znode or a subtree, the oldest change first.
  *
  * The changes come from the feed, in the client session of the browser, so its rules decide what is shown.  An answer
- * is one of the feed's: the browser names the zxid to go on after. */
+ * is one of the feed's: the browser names the zxid to go on after.  With `search`, the answer has no changes, and
+ * names the last logged zxid up to that one. */
 #include "console/console_internal.h"
 
 #include <string.h>
@@ -77,6 +78,20 @@ static void answer(zk_http_exchange_t *exchange, const char *path, const zk_chan
     zk_console_answer_json(exchange, &out);
 }
 
+static void search_log(zk_http_exchange_t *exchange, zk_console_visitor_t *visitor, const char *path, int64_t zxid)
+{
+    const zk_search_request_t request = {{zk_str(path), false, -1, 0}, {false, zxid}};
+    zk_changes_response_t response = {.zxid = 0};
+    zk_arena_t *arena = zk_arena_create();
+    zk_code_t code = zk_console_session_call(zk_console_session_of(visitor), ZK_OP_CHANGES, &zk_record_search_request,
+                                             &request, &zk_record_changes_response, &response, arena);
+
+    if (code != ZK_CODE_OK || response.zxid < 0) /* reading from the beginning reports a failure */
+        response = (zk_changes_response_t){.zxid = 0};
+    answer(exchange, path, &response, 0);
+    zk_arena_destroy(arena);
+}
+
 void zk_console_answer_history(zk_console_t *console, zk_http_exchange_t *exchange, zk_str_t body)
 {
     const char *path = zk_console_path(exchange);
@@ -91,6 +106,11 @@ void zk_console_answer_history(zk_console_t *console, zk_http_exchange_t *exchan
     if (path == NULL || !read_after(exchange, &request.after_zxid) ||
         (visitor = zk_console_enter(console, exchange)) == NULL)
         return;
+    if (zk_http_query(exchange, "search", 0) != NULL) {
+        search_log(exchange, visitor, path, request.after_zxid);
+        zk_console_leave(console, visitor);
+        return;
+    }
     request.path = zk_str(path);
     arena = zk_arena_create();
     for (int skips = 0;; skips++) {

@@ -43,6 +43,7 @@ typedef struct zk_feed_batch {
         zxid; /* the last transaction that was looked at; -1: the log does not lead on from the one
                     * asked for */
     int64_t oldest_zxid; /* then: from which one it does; -1: from none */
+    bool is_search;      /* `zxid` is the result of a log_search, or -1 */
     zk_map64_t empty_sessions; /* created within the batch, and without ephemerals so far */
 } zk_feed_batch_t;
 

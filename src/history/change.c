@@ -85,6 +85,7 @@ static void apply_operation(applying_t *applying, const zk_txn_op_t *op)
 {
     zk_past_t *past = applying->past;
     zk_str_t path = op->path;
+    zk_txn_body_t body = *op->body;
 
     if (zk_str_size(path) == 0 ||
         (!zk_path_is_within(path, past->top) && !zk_path_is_within(past->top, path)))
@@ -95,7 +96,11 @@ static void apply_operation(applying_t *applying, const zk_txn_op_t *op)
         assume(past, op->kind == ZK_OP_CREATE ? zk_path_parent(path) : path, 0);
     if (applying->changed != NULL)
         report_operation(applying, op);
-    zk_tree_apply_op(past->tree, applying->header, op->type, op->body, past->arena);
+    if (op->kind == ZK_OP_CREATE) /* each kind of creation begins with the path and the data */
+        body.create.data = zk_past_value(past, path, op->data);
+    else if (op->kind == ZK_OP_SET_DATA)
+        body.set_data.data = zk_past_value(past, path, op->data);
+    zk_tree_apply_op(past->tree, applying->header, op->type, &body, past->arena);
 }
 
 static void end_session(applying_t *applying, const zk_txn_body_t *body)

@@ -53,6 +53,7 @@ typedef struct zk_history {
     const char *folders; /* their names for messages, "'a', 'b'" */
     const char *unread;  /* set by the caller: why files that belong to it are not read, or NULL */
     const char *older;   /* set by the caller: other folders that may have earlier files, or NULL */
+    bool omits_values;   /* set by the caller: a tree of the past keeps no value but that of its top */
     zk_history_progress_fn_t *progress; /* NULL, or set by the caller */
     void *progress_baton;
     /* NULL, or set by the caller: asked with that baton for each znode and record from which TREE is built.  Once it
@@ -106,11 +107,14 @@ void zk_history_reader_close(zk_history_reader_t *reader);
 /* ---- times ---- */
 
 /* The zxid of the last record up to TIME_MS (milliseconds since 1970); -1 if all records are later.  Reads the first
- * record of each file, and then a few files.  DOUBT gets a text if records right after the result are missing or
+ * record of some files, and then a few files.  DOUBT gets a text if records right after the result are missing or
  * damaged, or if the time occurs more than once.  The result is then its last occurrence, or its first if DOUBT is
  * NULL. */
 int64_t zk_history_find_time(const zk_history_t *history, int64_t time_ms, apr_pool_t *scratch,
                              zk_note_t *doubt);
+
+/* The zxid of the last record up to ZXID, which need not exist; -1 if all records are later. */
+int64_t zk_history_find_zxid(const zk_history_t *history, int64_t zxid, apr_pool_t *scratch);
 
 /* The time of the first record above ZXID; -1 without one. */
 int64_t zk_history_time_after(const zk_history_t *history, int64_t zxid, apr_pool_t *scratch);

@@ -53,6 +53,11 @@ bool zk_past_covers(const zk_past_t *past, zk_str_t path)
     return zk_path_is_within(path, past->top);
 }
 
+zk_str_t zk_past_value(const zk_past_t *past, zk_str_t path, zk_str_t data)
+{
+    return past->omits_values && !zk_str_equal(path, past->top) ? zk_str("") : data;
+}
+
 static bool may_go_on(const zk_past_t *past, const zk_history_t *history)
 {
     return history->may_go_on == NULL || history->may_go_on(history->progress_baton, past->tree);
@@ -122,6 +127,7 @@ static apr_status_t on_node(void *baton, zk_str_t path, zk_str_t data, int64_t a
         return ZK_E_NOT_FOUND;
     if (!zk_path_is_within(path, past->top) && !zk_path_is_within(past->top, path))
         return APR_SUCCESS;
+    data = zk_past_value(past, path, data);
     return zk_tree_load_node(past->tree, path, data, acl_id, stat) ? APR_SUCCESS : ZK_E_CORRUPT;
 }
 
@@ -138,6 +144,7 @@ apr_status_t zk_past_load(zk_past_t **past, const zk_history_t *history,
     apr_status_t rv;
 
     *past = NULL;
+    made->omits_values = history->omits_values;
     made->settled = made->zxid = snapshot->zxid;
     rv = (snapshot->reader != NULL ? snapshot->reader : zk_snapshot_read)(snapshot->path, ZK_HISTORY_RECORD_BYTES_MAX,
                                                                           &sink, &info, pool, note);
@@ -178,6 +185,7 @@ static apr_status_t find_start(zk_past_t **past, const zk_history_t *history, si
     }
     if (zk_history_has_beginning(history)) {
         *past = zk_past_create(top, false, pool);
+        (*past)->omits_values = history->omits_values;
         return APR_SUCCESS;
     }
     return zk_note(note, ZK_E_NOT_FOUND,
@@ -245,7 +253,7 @@ static apr_status_t name_others(const zk_past_t *past, const zk_history_t *histo
 
 bool zk_past_agrees(const zk_past_t *past)
 {
-    return !past->has_digest || !zk_path_is_within(zk_str("/"), past->top) ||
+    return !past->has_digest || past->omits_values || !zk_path_is_within(zk_str("/"), past->top) ||
            zk_tree_has_digest(past->tree, past->digest);
 }
 

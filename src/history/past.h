@@ -23,6 +23,7 @@ typedef struct zk_past {
     int64_t time_ms;     /* its time; 0: none was applied */
     int64_t settled;     /* the tree is right from this zxid on */
     bool is_partial;     /* znodes may be missing, see zk_past_create */
+    bool omits_values;   /* as in zk_history_t */
     bool has_digest;     /* DIGEST is what the log says of the whole tree at `zxid` */
     uint64_t digest;
     zk_snapshot_tail_t tail; /* a format that the server which wrote the loaded snapshot can read */
@@ -77,6 +78,9 @@ void zk_past_apply(zk_past_t *past, const zk_txn_decoded_t *txn, zk_change_fn_t 
 
 /* Is PATH equal to TOP or below it? */
 bool zk_past_covers(const zk_past_t *past, zk_str_t path);
+
+/* DATA of PATH as PAST keeps it. */
+zk_str_t zk_past_value(const zk_past_t *past, zk_str_t path, zk_str_t data);
 
 /* Free what PAST holds outside its pool. */
 void zk_past_close(zk_past_t *past);

@@ -11,6 +11,8 @@
  * Later requests of that client wait for the answer (inbox.c).  Only what is applied is delivered: the log is
  * read up to the last transaction that is applied and durable, and what is not durable yet is in memory.
  *
+ * A client can also search the log for the zxid at which to begin.  The caller does that like any other read.
+ *
  * What of a batch the client may see is decided by feed_view.c.
  *
  * Protocol: docs/developing/client-protocol.md. */
@@ -41,7 +43,7 @@ static void put_changes(zk_replica_t *replica, const zk_request_t *request,
     zk_write_bool(bytes, batch->zxid >= zk_replica_last_zxid(replica));
     count_at = zk_buffer_size(bytes);
     zk_write_int(bytes, 0);
-    count = zk_feed_view_encode(replica, request->identities, path, batch, bytes);
+    count = batch->is_search ? 0 : zk_feed_view_encode(replica, request->identities, path, batch, bytes);
     zk_put_u32(zk_buffer_bytes(bytes) + count_at, count);
 }
 
@@ -100,6 +102,7 @@ bool zk_changes_answer(zk_replica_t *replica, zk_replica_client_t *client, zk_re
 {
     zk_reader_t reader = zk_reader(request->frame, (size_t)request->frame_bytes);
     zk_changes_request_t asked;
+    zk_log_search_t search;
     visit_t visit = {.request = &asked};
     bool is_kept;
 
@@ -112,6 +115,10 @@ bool zk_changes_answer(zk_replica_t *replica, zk_replica_client_t *client, zk_re
     if (!zk_record_decode(&zk_record_changes_request, &asked, &reader, replica->arena)) {
         refuse(replica, client, request, ZK_CODE_MARSHALLING_ERROR);
         return true;
+    }
+    if (asked.after_zxid == -1 && zk_record_decode(&zk_record_log_search, &search, &reader, replica->arena)) {
+        read_log(replica, client, request);
+        return false;
     }
     if (asked.after_zxid < 0 || zk_str_size(asked.path) == 0 || asked.path.data[0] != '/' ||
         (asked.path.length > 1 && asked.path.data[asked.path.length - 1] == '/')) {

@@ -95,6 +95,14 @@ static void read_archive(void *baton, const zk_changes_request_t *request, int64
     batch->oldest_zxid = oldest_zxid;
 }
 
+static const zk_history_t *list_archive(void *baton, int64_t upto_zxid, apr_pool_t *scratch)
+{
+    archive_source_t *state = baton;
+
+    (void)scratch;
+    return list_files(state, upto_zxid, NULL) == APR_SUCCESS ? state->history : NULL;
+}
+
 static void close_state(void *baton)
 {
     archive_source_t *state = baton;
@@ -119,5 +127,5 @@ zk_feed_source_t zk_feed_archive(const zk_store_t *store)
     state->snapshot_dir = copy(zk_store_snapshot_dir(store));
     state->log_dir = copy(zk_store_log_dir(store));
     apr_pool_create_unmanaged_ex(&state->pool, zk_pool_abort, NULL);
-    return (zk_feed_source_t){"zk-feed-archive", read_archive, close_state, state};
+    return (zk_feed_source_t){"zk-feed-archive", read_archive, list_archive, close_state, state};
 }

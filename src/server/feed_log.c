@@ -63,10 +63,22 @@ static void read_log(void *baton, const zk_changes_request_t *request, int64_t u
     apr_pool_destroy(scratch);
 }
 
+static const zk_history_t *list_logs(void *baton, int64_t upto_zxid, apr_pool_t *scratch)
+{
+    const log_source_t *state = baton;
+    const char *dirs[] = {zk_store_snapshot_dir(state->store), zk_store_log_dir(state->store)};
+    zk_history_t *history;
+
+    (void)upto_zxid;
+    if (zk_needed_verify(state->store->needed, NULL) != APR_SUCCESS)
+        return NULL;
+    return zk_history_open(&history, dirs, 2, scratch, NULL) == APR_SUCCESS ? history : NULL;
+}
+
 zk_feed_source_t zk_feed_log(const zk_store_t *store)
 {
     log_source_t *state = zk_calloc(1, sizeof(*state));
 
     state->store = store;
-    return (zk_feed_source_t){"zk-feed", read_log, zk_free, state};
+    return (zk_feed_source_t){"zk-feed", read_log, list_logs, zk_free, state};
 }

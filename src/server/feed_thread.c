@@ -29,17 +29,40 @@ struct zk_feed_thread {
 
 /* ---- the thread ---- */
 
+/* The zxid that SEARCH finds among the committed transactions; -1: none. */
+static int64_t search_log(const zk_feed_source_t *source, const zk_log_search_t *search, int64_t upto_zxid)
+{
+    const zk_history_t *history;
+    apr_pool_t *scratch;
+    int64_t zxid = -1;
+
+    apr_pool_create_unmanaged_ex(&scratch, zk_pool_abort, NULL);
+    history = source->list(source->state, upto_zxid, scratch);
+    if (history != NULL)
+        zxid = search->is_time ? zk_history_find_time(history, search->limit, scratch, NULL)
+                               : zk_history_find_zxid(history, search->limit, scratch);
+    apr_pool_destroy(scratch);
+    return zxid < upto_zxid ? zxid : upto_zxid;
+}
+
 static void read_for(zk_feed_thread_t *thread, feed_job_t *job)
 {
     zk_reader_t reader = zk_reader(job->request, job->size);
     int64_t oldest_zxid = job->answer.batch.oldest_zxid; /* by the source that was asked before */
     zk_changes_request_t request;
+    zk_log_search_t search;
     zk_feed_batch_t *batch = &job->answer.batch;
 
     zk_feed_batch_free(batch);
     zk_feed_batch_init(batch, 0);
     /* the replica has decoded it before */
     ZK_ASSERT(zk_record_decode(&zk_record_changes_request, &request, &reader, batch->arena));
+    if (request.after_zxid < 0) {
+        ZK_ASSERT(zk_record_decode(&zk_record_log_search, &search, &reader, batch->arena));
+        batch->is_search = true;
+        batch->zxid = search_log(&thread->source, &search, job->upto_zxid);
+        return;
+    }
     batch->zxid = request.after_zxid;
     thread->source.read(thread->source.state, &request, job->upto_zxid, batch);
     if (batch->zxid < 0 && batch->oldest_zxid < 0)

@@ -11,6 +11,7 @@
 
 #include "base/bytes.h"
 #include "feed/batch.h"
+#include "history/history.h"
 #include "server/worker.h"
 #include "store/store.h"
 
@@ -26,6 +27,8 @@ typedef struct zk_feed_source {
     /* Add to BATCH what REQUEST asks for, up to UPTO_ZXID; see zk_feed_batch_t for a history that does not lead on. */
     void (*read)(void *state, const zk_changes_request_t *request, int64_t upto_zxid,
                  zk_feed_batch_t *batch);
+    /* The files in which to search, in SCRATCH or in the state; NULL if they cannot be listed. */
+    const zk_history_t *(*list)(void *state, int64_t upto_zxid, apr_pool_t *scratch);
     void (*close)(void *state);
     void *state;
 } zk_feed_source_t;

@@ -174,6 +174,13 @@ int32_t zk_cli_feed_reach(zk_cli_feed_t *feed, int64_t zxid, int64_t *last)
     return ok_if_over(feed, code);
 }
 
+int64_t zk_cli_feed_search(zk_cli_feed_t *feed, zk_log_search_t search)
+{
+    if (await_session(feed, false) != ZK_CODE_OK)
+        return 0;
+    return zk_client_search_log(begin_request(feed)->client, search, feed->shell->arena);
+}
+
 static void tell_gone(const zk_cli_feed_t *feed)
 {
     zk_buffer_t *err = &feed->shell->err;

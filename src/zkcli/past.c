@@ -2,7 +2,10 @@
  *
  * The last change up to that moment has the data.  If the log holds none, the first change after it tells whether
  * the znode existed; only if nothing has changed since, its present data is also that of then.  Data that was written
- * before the log begins and replaced since is in snapshots only, which a server does not read for its clients. */
+ * before the log begins and replaced since is in snapshots only, which a server does not read for its clients.
+ *
+ * The log can only be read forwards.  To find that change without reading all of the log, the search first reads the
+ * transactions just before the moment, and goes further back in growing steps. */
 #include "zkcli/past.h"
 
 #include <inttypes.h>
@@ -16,6 +19,8 @@
 #include "zkcli/feed.h"
 #include "zkcli/feed_print.h"
 #include "zkcli/tools.h"
+
+enum { FIRST_STEP_TXNS = 1000, STEP_FACTOR = 8, STEPS_MAX = 7 };
 
 bool zk_cli_take_moment(zk_shell_t *shell, const char *option, const char *text,
                         zk_cli_moment_t *moment)
@@ -87,13 +92,19 @@ static void look_at(past_search_t *search, const zk_znode_change_t *change)
     zk_buffer_append(&search->data, change->data.data, zk_str_size(change->data));
 }
 
-/* Look at the changes of the znode until one comes after the moment. */
-static int32_t search_log(zk_cli_feed_t *feed, past_search_t *search)
+/* Look at the changes of the znode after AFTER_ZXID, until one comes after the moment or UNTIL_ZXID is reached. */
+static int32_t search_log(zk_cli_feed_t *feed, past_search_t *search, int64_t after_zxid, int64_t until_zxid)
 {
     zk_changes_response_t response;
     int32_t code = ZK_CODE_OK;
 
-    while (code == ZK_CODE_OK && !feed->consumer.is_end && search->next == 0 && !plat_interrupt_seen()) {
+    *search = (past_search_t){.moment = search->moment, .data = search->data};
+    feed->consumer.zxid = after_zxid;
+    feed->consumer.skipped_zxid = 0;
+    feed->consumer.may_begin_later = true;
+    feed->consumer.is_end = false;
+    while (code == ZK_CODE_OK && !feed->consumer.is_end && feed->consumer.zxid < until_zxid && search->next == 0 &&
+           !plat_interrupt_seen()) {
         int32_t i;
 
         code = zk_cli_feed_next(feed, &response);
@@ -101,6 +112,32 @@ static int32_t search_log(zk_cli_feed_t *feed, past_search_t *search)
             look_at(search, &response.changes.items[i]);
     }
     return code;
+}
+
+/* True if the znode has not changed since the moment.  *DATA is then its data. */
+static bool is_unchanged(zk_shell_t *shell, const char *path, const zk_cli_moment_t *moment, zk_str_t *data)
+{
+    zk_stat_t stat;
+
+    return zk_client_get_data(shell->client, zk_str(path), false, data, &stat, shell->arena) == ZK_CODE_OK &&
+           !zk_cli_is_after(moment, stat.mzxid, stat.mtime);
+}
+
+/* Find the last change up to END_ZXID, the zxid of the moment, or 0 if that is unknown. */
+static int32_t search_backwards(zk_cli_feed_t *feed, past_search_t *search, int64_t end_zxid)
+{
+    int64_t start = end_zxid, step = FIRST_STEP_TXNS;
+
+    for (int i = 0; i < STEPS_MAX && start > step; i++, step *= STEP_FACTOR) {
+        start = zk_cli_feed_search(feed, (zk_log_search_t){false, start - step});
+        if (start == 0 || search_log(feed, search, start, end_zxid) != ZK_CODE_OK || feed->consumer.skipped_zxid > 0)
+            break;
+        if (search->last != 0 && search->has_gap) /* only the creation tells whether the znode was ephemeral */
+            break;
+        if (search->last != 0)
+            return ZK_CODE_OK;
+    }
+    return search_log(feed, search, 0, INT64_MAX);
 }
 
 static int refuse(zk_shell_t *shell, int kind, const char *path, const char *why)
@@ -153,10 +190,17 @@ int zk_cli_find_past(zk_shell_t *shell, const char *path, const char *text, zk_s
     if (!zk_cli_take_moment(shell, "--at", text, &search.moment))
         return ZK_CLI_FAILED;
     zk_cli_feed_begin(&feed, shell, "get", path);
-    feed.is_single = feed.consumer.may_begin_later = true;
+    feed.is_single = true;
     code = search.moment.zxid < 0 ? ZK_CODE_OK : zk_cli_feed_reach(&feed, search.moment.zxid, NULL);
-    if (code == ZK_CODE_OK)
-        code = search_log(&feed, &search);
+    if (code == ZK_CODE_OK) {
+        bool is_time = search.moment.zxid < 0;
+        int64_t end_zxid =
+            zk_cli_feed_search(&feed, (zk_log_search_t){is_time, is_time ? search.moment.time_ms : search.moment.zxid});
+
+        if (end_zxid > 0 && is_unchanged(shell, path, &search.moment, data))
+            return ZK_CLI_OK;
+        code = search_backwards(&feed, &search, end_zxid);
+    }
     if (code != ZK_CODE_OK) {
         exit_code = zk_cli_feed_finish(&feed, code);
     } else if (search.last == 0 && search.next == ZK_OP_CREATE && feed.consumer.skipped_zxid > 0 &&

@@ -271,6 +271,7 @@ static int run(const zk_tool_t *tool, const at_words_t *words, const zk_argument
     if (rv == APR_SUCCESS)
         rv = zk_tool_open_and_warn(&history, tool, arguments->words + 1, arguments->count - 1, &note);
     if (rv == APR_SUCCESS) {
+        history->omits_values = strcmp(words->name, "export") != 0;
         zk_tool_progress_begin(&progress, tool, history);
         rv = zk_tool_open_past(&past, history, "--at", words->at, path, tool->pool, &note);
         zk_tool_progress_clear(&progress);

@@ -264,6 +264,21 @@ def test_history_shows_differences_and_brings_back(browser, ensemble):
     wait_for(lambda: deploy.get('/shop/orders') == b'meanwhile', 'the value')
 
 
+def test_history_reads_only_the_end_of_a_long_log(browser, ours):
+    server = with_admin(Server(ours, {'feed.enabled': 'true'})).start()
+    client = Client(server)
+    client.create('/busy')
+    client.create('/busy/quiet', b'early')
+    client.do_all(w.SET_DATA, (w.set_data('/busy', b'%d' % number) for number in range(20000)))
+    browser.open(url(server, '#/history/busy'))
+    browser.find('main [role=status]', 'At least')
+    browser.find('.past li:first-child ins', '19999')
+    browser.click('main button', 'Show older')
+    browser.find('.past li:first-child ins', '19900')
+    browser.open(url(server, '#/history/busy/quiet'))
+    browser.find('.past .create ins', 'early')
+
+
 def test_odd_names_and_values_of_the_past_stay_text(browser, ensemble):
     incidents.make_odd_past(ensemble, '/odd')
     open_logged_in(browser, ensemble[1], '#/history/odd', 'super')

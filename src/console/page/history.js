@@ -1,6 +1,7 @@
 // history.js -- shows what has happened to a znode and below it, the newest change first, with differences.
 //
-// The server tells the oldest change first, and new values only. So the whole log is read, and the last rows are kept.
+// The server tells the oldest change first, and new values only. So the end of the log is read and its last rows are kept.
+// If these are too few, the reading starts again further back.
 import { h, date, number, pathForm, pathLink, plural, short } from "./dom.js";
 import * as api from "./api.js";
 import { openLogin, sentence } from "./dialogs.js";
@@ -11,6 +12,9 @@ const ROWS_MAX = 100;
 const VALUES_BYTES_MAX = 64000000; // that are remembered as the old ones
 const RUN_GAP_MS = 5000; // deletes of one session that follow each other this closely are one row
 const RUN_PATHS_MAX = 5;
+const STEPS_BACK = [1n, 8n, 64n, 512n, 4096n, 32768n].map((factor) => factor * 2000n); // in transactions
+const ZXID_MAX = 2n ** 63n - 1n;
+const hex = (zxid) => "0x" + zxid.toString(16);
 const words = { create: "created", delete: "deleted", setData: "changed", setACL: "new ACL" };
 
 /** Collects rows from changes: each is a change with `old`, the value before it if that is known. */
@@ -18,6 +22,7 @@ class Story {
     rows = [];
     count = 0;
     hasOlder = false;
+    isPartial = false; // the log has changes before those that were read
     znodes = new Map(); // by path: {data, ephemeral}
     bytes = 0;
 
@@ -76,7 +81,7 @@ function buttons(row, path, story, reload) {
     if (!api.mayWrite() || row.ephemeral || isNotice(row)) return null;
     const present = story.znodes.get(row.path);
     const isValueOld = row.data !== undefined && (story.isCut || (present && present.data !== row.data));
-    const before = "0x" + (BigInt(row.zxid) - 1n).toString(16);
+    const before = hex(BigInt(row.zxid) - 1n);
     return [isValueOld ? h("button", { type: "button", onclick: () => restoreValue(row.path, row.data, reload) }, "Restore this value") : null,
         row.op === "create" ? null : h("button", { type: "button", onclick: () => restoreSubtree(path, before, reload) }, "Restore to before this")];
 }
@@ -115,9 +120,10 @@ export function open(main, path) {
     let current = null;
     main.append(h("h1", {}, "History"), h("section", { class: "card" }, form, state, actions, list, more));
 
-    /** Read the changes before the zxid UNTIL into STORY; false: another reading has begun. */
-    async function read(story, until) {
-        for (let after = "0x0", isAtEnd = false; !isAtEnd && !story.isCut;) {
+    /** Read the changes between the zxids START and UNTIL into STORY; false: another reading has begun. */
+    async function read(story, start, until) {
+        story.isPartial = start > 0n;
+        for (let after = hex(start), isAtEnd = false; !isAtEnd && !story.isCut;) {
             const page = await api.get("history", { path, after, subtree: only.checked ? "" : "1" });
             if (current !== story) return false;
             if (page.skipped) story.forget();
@@ -133,8 +139,26 @@ export function open(main, path) {
         return true;
     }
 
+    /** The last zxid up to ZXID that the log has, or 0. */
+    async function search(zxid) {
+        return zxid > 0n ? BigInt((await api.get("history", { path, after: hex(zxid), search: "1" })).next) : 0n;
+    }
+
+    /** Read enough changes before UNTIL into STORY to fill the page; false: another reading has begun. */
+    async function readLast(story, until) {
+        let start = until ?? await search(ZXID_MAX);
+        for (const step of STEPS_BACK) {
+            start = await search(start - step);
+            if (start === 0n) break;
+            if (!await read(story, start, until)) return false;
+            if (story.hasOlder || story.isStopped) return true;
+            Object.assign(story, new Story(), { isCut: false, skipped: undefined });
+        }
+        return read(story, 0n, until);
+    }
+
     function describe(story) {
-        return (story.count === 0 ? "The log has no change here that you may read" : plural(story.count, "change"))
+        return (story.isPartial && story.hasOlder ? "At least " : "") + (story.count === 0 ? "The log has no change here that you may read" : plural(story.count, "change"))
             + (story.isCut && story.count > 0 ? ` up to ${date(story.rows.at(-1).until)}` : "")
             + (story.hasOlder ? ", of which the last ones are shown." : ".")
             + (story.skipped ? ` The log begins after zxid ${story.skipped}.` : "");
@@ -161,9 +185,9 @@ export function open(main, path) {
         state.textContent = "Reading the log …";
         list.replaceChildren();
         more.replaceChildren();
-        actions.replaceChildren(h("button", { type: "button", onclick: () => { story.isCut = true; } }, "Stop"));
+        actions.replaceChildren(h("button", { type: "button", onclick: () => { story.isCut = story.isStopped = true; } }, "Stop"));
         try {
-            if (await read(story, until)) await show(story);
+            if (await readLast(story, until)) await show(story);
         } catch (refusal) {
             if (current !== story) return;
             state.replaceChildren(h("span", { class: "error" }, sentence(refusal.message)));

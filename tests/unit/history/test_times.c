@@ -81,7 +81,57 @@ static void a_time_that_occurs_twice_is_reported(void)
     CU_ASSERT_FALSE(is_in_gap(dir, 20));
 }
 
+enum { MANY_LOGS = 200 };
+
+/* Log number N has the records 2N + 1 and 2N + 2. */
+static const char *write_many_logs(void)
+{
+    const char *dir = NULL;
+
+    for (int64_t i = 0; i < MANY_LOGS; i++)
+        dir = fixture_log("a", 2 * i + 1, 2 * i + 2);
+    return dir;
+}
+
+static void each_time_is_found_among_many_logs(void)
+{
+    const zk_history_t *history = fixture_history(write_many_logs(), NULL);
+    zk_note_t doubt;
+
+    for (int64_t zxid = 0; zxid <= 2 * MANY_LOGS; zxid += zxid < 30 || zxid > 2 * MANY_LOGS - 30 ? 1 : 17) {
+        CU_ASSERT_EQUAL(zk_history_find_time(history, FIXTURE_TIME(zxid), zk_test_pool(), &doubt),
+                        zxid > 0 ? zxid : -1);
+        CU_ASSERT_STRING_EQUAL(doubt.text, "");
+    }
+}
+
+static void a_clock_that_was_set_back_is_noticed_among_many_logs(void)
+{
+    const char *dir = write_many_logs();
+    zk_note_t doubt;
+
+    fixture_log("a", 0x100000001, 0x100000020);
+    (void)zk_history_find_time(fixture_history(dir, NULL), FIXTURE_TIME(25), zk_test_pool(), &doubt);
+    CU_ASSERT_PTR_NOT_NULL(strstr(doubt.text, "first after zxid 0x19 and last after zxid 0x100000019"));
+}
+
+static void a_zxid_is_rounded_down_to_a_record(void)
+{
+    const char *dir = fixture_log("a", 3, 5);
+    const zk_history_t *history;
+
+    fixture_log("a", 0x100000001, 0x100000003);
+    history = fixture_history(dir, NULL);
+    CU_ASSERT_EQUAL(zk_history_find_zxid(history, 2, zk_test_pool()), -1);
+    CU_ASSERT_EQUAL(zk_history_find_zxid(history, 4, zk_test_pool()), 4);
+    CU_ASSERT_EQUAL(zk_history_find_zxid(history, 0x100000000, zk_test_pool()), 5);
+    CU_ASSERT_EQUAL(zk_history_find_zxid(history, INT64_MAX, zk_test_pool()), 0x100000003);
+}
+
 static const zk_test_t tests[] = {
+    {"each time is found among many logs", each_time_is_found_among_many_logs},
+    {"a clock that was set back is noticed among many logs", a_clock_that_was_set_back_is_noticed_among_many_logs},
+    {"a zxid is rounded down to a record", a_zxid_is_rounded_down_to_a_record},
     {"a time that occurs twice is reported", a_time_that_occurs_twice_is_reported},
     {"a time is found in any file", a_time_is_found_in_any_file},
     {"files without records are passed over", files_without_records_are_passed_over},

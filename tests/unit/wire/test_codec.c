@@ -201,7 +201,7 @@ static void each_kind_has_its_fields_in_order(void)
         for (i = 1; i < desc->field_count; i++)
             CU_ASSERT_TRUE(desc->fields[i - 1].offset < desc->fields[i].offset);
     }
-    CU_ASSERT_EQUAL(kind, 120);
+    CU_ASSERT_EQUAL(kind, 122);
     CU_ASSERT_EQUAL(zk_record_stat.bytes_min, 68);
     CU_ASSERT_EQUAL(zk_record_txn_header.bytes_min, 32);
 }
