@@ -396,7 +396,7 @@ void zk_reply_order_drop(zk_replica_t *replica, zk_replica_client_t *client)
     }
     client->first = NULL;
     client->last = NULL;
-    client->outstanding = 0;
+    client->outstanding = client->share_exempt = 0;
     client->answer_bytes = 0;
     if (client->renewal_pending) {
         client->renewal_pending = false;

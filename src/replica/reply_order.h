@@ -56,6 +56,7 @@ typedef struct zk_request {
     bool pauses_reading; /* RENEW: its client has ZK_PAUSE_LEADER until it is done */
     bool is_resubmitted; /* WRITE: it was already lost in one election */
     bool is_extra;       /* shares.c: it began above the least share */
+    bool is_exempt;      /* shares.c: it does not count */
     bool is_measured;    /* shares.c: it tells how long a commit takes */
 } zk_request_t;
 

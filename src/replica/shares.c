@@ -12,6 +12,8 @@
  * Only quiet clients need this protection.  While every other active client also pipelines, or there is none, a client
  * counts as alone and has a much larger share.
  *
+ * Syncs, and the reads behind them, are ahead of no write.  Up to a limit they do not count, unless they follow a write.
+ *
  * Invariant: a client that is paused here has a request under way, whose end resumes it. */
 #include "replica/shares.h"
 
@@ -28,6 +30,7 @@ enum {
     ALONE_FACTOR = 32,
     TOGETHER_FACTOR = 4,      /* all pipelining clients together get this many of those shares */
     PIPELINES = 251,
+    EXEMPT_MAX = 512, /* syncs and reads of one client */
     MEASURE_MS = 1000, /* between two measurements; and this many commits, since each costs the time of one */
     MEASURE_COMMITS = 32
 };
@@ -105,7 +108,8 @@ void zk_shares_note(zk_replica_t *replica, int64_t session_id)
 
 static int64_t load_of(const zk_replica_client_t *client)
 {
-    return client->outstanding + client->inbox.throttled + (int64_t)((uint64_t)client->share_bytes / BYTES_PER_REQUEST);
+    return client->outstanding - client->share_exempt + client->inbox.throttled +
+           (int64_t)((uint64_t)client->share_bytes / BYTES_PER_REQUEST);
 }
 
 static bool is_alone(const zk_replica_t *replica, const zk_replica_client_t *client)
@@ -151,12 +155,20 @@ static bool is_full(const zk_replica_t *replica, const zk_replica_client_t *clie
 
 void zk_shares_begin(zk_replica_t *replica, zk_request_t *request)
 {
-    request->is_extra = load_of(request->client) > replica->options.share_least; /* without its bytes */
+    zk_replica_client_t *client = request->client;
+
+    request->is_exempt = (request->kind == ZK_REQUEST_SYNC || request->kind == ZK_REQUEST_READ) &&
+                         client->share_exempt == client->outstanding - 1 && client->share_exempt < EXEMPT_MAX;
+    if (request->is_exempt) {
+        client->share_exempt++;
+        return;
+    }
+    request->is_extra = load_of(client) > replica->options.share_least; /* without its bytes */
     replica->shares->extras += request->is_extra;
     request->is_measured =
         replica->shares->extras == 0 && (request->kind == ZK_REQUEST_WRITE || request->kind == ZK_REQUEST_CONNECT);
     request->begun_us = replica->mono_us;
-    zk_shares_add(replica, request->client, request->bytes);
+    zk_shares_add(replica, client, request->bytes);
 }
 
 /* The first of many writes may have a sync to itself, so one write does not renew a measurement that has run out. */
@@ -180,6 +192,11 @@ void zk_shares_end(zk_replica_t *replica, const zk_request_t *request)
     zk_replica_client_t *client = request->client;
     int64_t took_us = replica->mono_us - request->begun_us, weight = 1 + request->bytes / BYTES_PER_REQUEST;
 
+    if (request->is_exempt) {
+        if (client != NULL)
+            client->share_exempt--;
+        return;
+    }
     shares->extras -= request->is_extra;
     if (client != NULL)
         client->share_bytes -= request->bytes;

@@ -136,7 +136,8 @@ void zk_throttle_expect(zk_replica_t *replica, zk_request_t *request, int64_t by
     replica->throttle->bytes += bytes;
     client->answer_bytes += bytes;
     pause_if_full(replica, client);
-    zk_shares_add(replica, client, bytes);
+    if (!request->is_exempt)
+        zk_shares_add(replica, client, bytes);
     if (client->answer_bytes > CLIENT_ANSWERS_MAX && !zk_pause_has(client, ZK_PAUSE_ANSWERS))
         zk_pause_begin(replica, client, ZK_PAUSE_ANSWERS);
 }
