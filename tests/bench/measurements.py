@@ -26,7 +26,8 @@ import time
 from dataclasses import dataclass
 from typing import Callable
 
-from bench import capacity, ensemble, fairness, loads, pauses, recovery, scale, shapes, snapshot_times, systems, testbed, threads, turns
+from bench import (capacity, ensemble, fairness, interfaces, loads, pauses, recovery, scale, shapes, snapshot_times, systems, testbed,
+                   threads, turns)
 from harness import processes, wire
 from harness.client import Client
 from harness.disruptions import DISRUPTIONS
@@ -490,6 +491,7 @@ MEASUREMENTS = [
     once("scale: " + scale.DISTANT, scale.distant),
     once("scale: reconnections", reconnections(False)),
     once("scale: reconnections with TLS", reconnections(True), WITH_TLS),
+    *(once(name, functools.partial(interfaces.measure, name), ("paddock", "java")) for name in interfaces.GROUPS),
     once("capacity", capacity.measure, ("paddock",)),
     Measurement("around a leader kill", ZOOKEEPERS, around_kill),
     *map(disrupted, DISRUPTIONS),

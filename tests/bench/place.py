@@ -18,6 +18,7 @@ class Place:
         self.znodes, self.java_znodes = znodes, java_znodes
         self.kinds, self.seconds, self.is_quick = kinds, seconds, is_quick
         self.folder = folder
+        self.library = None  # the directory of libpaddock
         self.zkload = loads.build_zkload(folder)
         self.data = os.environ.get("ZK_BENCH_DIR")
 

@@ -4,7 +4,7 @@ import re
 import statistics
 from dataclasses import dataclass
 
-from bench import capacity, loads, recovery, scale, shapes, threads
+from bench import capacity, interfaces, loads, recovery, scale, shapes, threads
 from bench.measurements import COMPACTIONS, FLOODS, MEASUREMENTS, RECOVERIES, count_name, threads_name
 from bench.systems import NAMES
 from bench.warmup import compiler_percent
@@ -440,6 +440,27 @@ def two_builds(results):
                      "context switches, before", "now", "change"], rows)
 
 
+def interface_costs(results):
+    """A line for each row: its costs at the larger size, the advantages at both sizes, and Paddock's growth."""
+    def cells(name, row):
+        def costs(system, size):
+            return [value(results, name, system, row.part(size), figure) for figure in ("ms", "cpu_ms")]
+
+        def shown(numbers, text):
+            return "; ".join("–" if one is None else text(one) for one in numbers) if any(numbers) else "–"
+
+        def quotients(more, less):
+            return shown([one and other and one / other for one, other in zip(more, less)], rounded)
+
+        (ours, java), (small_ours, small_java) = ([costs(system, size) for system in BOTH]
+                                                  for size in (row.size, row.size // interfaces.GROWTH))
+        return any(ours) and [row.part(row.size), *(shown(one, lambda ms: time_us(1000 * ms)) for one in (ours, java)),
+                              quotients(java, ours), quotients(small_java, small_ours), quotients(ours, small_ours)]
+
+    lines = (cells(name, row) for name, (_, rows) in interfaces.GROUPS.items() for row in rows)
+    return markdown(["time; CPU time", "Paddock", "ZooKeeper", "advantage", "at a tenth of the size", "growth"], list(filter(None, lines)))
+
+
 def where(results, systems):
     """The sentence with the day, the machine and the versions of SYSTEMS."""
     machine, versions = results["machine"], results["versions"]
@@ -515,6 +536,7 @@ SECTIONS = {
     "servers and load generator": [cpu_shares],
     "one server": [table(ONE_SERVER), plot("read-share", "Operations per second against the share of reads")],
     "shapes": [shape_rates],
+    "interfaces": [interface_costs],
     "flood": [flood],
     "load": [plot("latency", "Latency of writes against their rate")],
     "processor": [processor, shape_times],
@@ -578,6 +600,7 @@ def published_rows(pages, rows, systems):
 # A ZooKeeper column appears only where the measurement warms up the JVM, or where a cold JVM is at an advantage.
 PUBLISHED = {
     "headline": published_rows(("README.md", *PERFORMANCE), HEADLINE, BOTH),
+    "interfaces": Published(PERFORMANCE, (interface_costs,), list(interfaces.GROUPS), BOTH),
     "memory": published_rows(PERFORMANCE, MEMORY, OURS),
     "flood": Published(DETAILS, (flood,), ["beside a flood"]),
     "reconnections": published_rows(DETAILS, STORMS, OURS),

@@ -298,6 +298,7 @@ def main():
     with tempfile.TemporaryDirectory(prefix="zkbench-") as folder:
         tempfile.tempdir = os.environ.get("ZK_BENCH_DIR")  # where the harness creates the directories of ensembles
         place = Place(folder, find_servers(options, folder), options.seconds, options.quick, options.znodes, options.java_znodes)
+        place.library = Path(options.server).resolve().parent.parent / "lib"
         if results is None:
             results = {**describe(place, options), "samples": {}}
         else:

@@ -7,6 +7,7 @@
 #   --published      only the tables that --docs writes
 #   --only WORD      only measurements in whose name a word begins so, or the one with this name; --list names all.
 #                    `shapes` are the loads of applications; `cost`, which no other run has, is for --before;
+#                    `interfaces` has the C library, zkcli, locks, syncs and large requests, each at two sizes;
 #                    `recovery` has restarts, joins, backup and restore with large trees, in one round unless --rounds is given
 #   --znodes A[,B]   the sizes of the trees of `recovery` (default 1000000,10000000; with --quick 20000)
 #   --java-znodes N  the largest tree that an ensemble of ZooKeeper gets there (default 3000000)
@@ -20,7 +21,7 @@
 #   --repeat         repeat the turns of that run on new servers, compare the ratios, and add them to its results
 #   --docs           also rewrite each table of the manual and the README for which this run has all results
 #   --server PATH    the server to measure (default: that of unix/quickstart.sh in build/, which is built first);
-#                    `recovery` needs zkcli and zktool in the same directory
+#                    `recovery` needs zkcli and zktool in the same directory, and `interfaces` also ../lib
 #   --before PATH    BUILD/bin/zkserver of another build with the same compiler flags; the last table compares CPU times
 #   --out FOLDER     results (default: build-bench): results.json, results.md, *.svg
 #
@@ -40,7 +41,7 @@ for argument in "$@"; do
 done
 if [ -z "$server" ]; then
     cmake -S "$top" -B "$top/build" -DCMAKE_BUILD_TYPE=RelWithDebInfo -DZK_LTO=AUTO >&2
-    cmake --build "$top/build" -j "$(nproc)" --target zkserver zkcli zktool >&2
+    cmake --build "$top/build" -j "$(nproc)" --target zkserver zkcli zktool paddock >&2
     set -- --server "$top/build/bin/zkserver" "$@"
 fi
 export OPENSSL_CONF=/dev/null # a system policy may select a key exchange that costs ten times as much
