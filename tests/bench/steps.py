@@ -413,6 +413,7 @@ TABLE = {
         Row('op RECONFIG', reconfigure),
         Row('op MAINTENANCE', operator),
         Row('order STATUS', order(0)),
+        Row('order PROBE', lambda stage: call(operator(stage), MAINTENANCE, w.i32(-1) + w.i64(-1) * 3)),
         Row('order GET_LOG_LEVEL', order(8)),
         Row('order SET_LOG_LEVEL', order(9, 2)),
         Row('order LIMIT', order(4, 1)),

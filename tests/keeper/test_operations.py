@@ -28,7 +28,8 @@ def lacking(permission):
 
 @pytest.fixture(scope='module')
 def server(ours):
-    return Server(ours, {**KEY, 'enforceQuota': 'true', 'audit.enable': 'true'}, env={'ZOO_LOG_DIR': None}).start()
+    return Server(ours, {**KEY, 'enforceQuota': 'true', 'audit.enable': 'true', 'feed.enabled': 'true'},
+                  env={'ZOO_LOG_DIR': None}).start()
 
 
 @pytest.fixture(params=[alone, in_multi])

@@ -5,10 +5,12 @@ import pytest
 from harness import wire as w
 from harness.client import Client
 from harness.processes import environment
+from harness.relay import Relay
 from harness.screen import Terminal
 from harness.server import SUPER_AUTH, Server
 from harness.waiting import let_pass
 
+PERMIT = b'\xa5PMT'
 SESSION_S = 2
 SHORT_SESSIONS = {'tickTime': 200, 'maxSessionTimeout': SESSION_S * 1000}
 
@@ -52,7 +54,8 @@ def test_addauth_keeps_the_session_of_the_shell(build, impatient):
 
 
 def test_log_level_waits_for_the_password(ours, impatient):
-    terminal = Terminal(ours, 'log-level', 'DEBUG', impatient.address)
+    gate = Relay(impatient.port, lambda position, data: None if data.startswith(PERMIT) else data)  # as for another account
+    terminal = Terminal(ours, 'log-level', 'DEBUG', gate.address)
     answer_slowly(terminal, 'as you type): ', SUPER_AUTH.decode())
     assert terminal.wait_for_exit() == 0
 
