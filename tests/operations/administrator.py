@@ -20,7 +20,7 @@ from operations.ledger import Finding
 from operations.machine import Machine
 from operations.outcomes import DIVERGES, EXITS, LOSES, NO_LEADER, OPENS_PORT, REJECTS, STAYS_OUT, TWO_LEADERS, Outcome
 from operations.steps import Operator
-from promises.tables import RELEASES
+from promises.tables import RELEASE
 
 OBSERVER_ID = 9
 NAMES = '123456oabc'  # o is the observer; a, b and c are other machines with the ids 1, 2 and 3
@@ -324,7 +324,7 @@ class Administrator(Operator):
         """Selects the binary for the next start: `zookeeper`, the `previous` release or the `current` build.
         For ZooKeeper, all three are the same."""
         for host in hosts if not self.is_java else []:
-            host.kind = releases.paddock_server(RELEASES[-1]) if release == 'previous' else {
+            host.kind = releases.paddock_server(RELEASE) if release == 'previous' else {
                 'zookeeper': JAVA, 'current': self.kind}[release]
 
     # ---- the server list

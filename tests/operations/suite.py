@@ -16,7 +16,7 @@ from operations import outcomes, procedures
 from operations.administrator import Administrator
 from operations.outcomes import BROKEN, WELL, Outcome, Result
 from operations.search import in_parallel
-from promises.tables import RELEASES
+from promises.tables import RELEASE
 
 
 def perform(plan, arguments, is_java, kept):
@@ -108,7 +108,7 @@ def main():
     if arguments.zookeeper != 'never':
         releases.classpath(releases.REFERENCE)
     if not arguments.plan and any('previous' in procedures.PROCEDURES[name].plan for name in arguments.names):
-        releases.paddock_server(RELEASES[-1])
+        releases.paddock_server(RELEASE)
     verdicts = collections.Counter()
     for result in in_parallel(examine, select_runs(arguments), arguments):
         verdicts[result.verdict()] += 1

@@ -1,11 +1,15 @@
-"""tables.py -- finds the tables of each release."""
+"""tables.py -- finds the tables of the last release."""
 
 from pathlib import Path
 
 FOLDER = Path(__file__).parent
-# The folders of the tables, oldest first.
-RELEASES = ('1e6f275', '35c3186', '70266398', '9ea4cd8c', '00c5c0fa', '56e45c89', '941283b9', 'b7125968')
+RELEASE = 'b7125968'
 
 
-def table(release: str, name: str) -> Path:
-    return FOLDER / release / (name + '.txt')
+def table(name: str) -> Path:
+    return FOLDER / RELEASE / (name + '.txt')
+
+
+def sequences(kind: str) -> list[Path]:
+    """The tables of KIND, 'commands' or 'answers'. The lines of each run in order, on servers of their own."""
+    return sorted((FOLDER / RELEASE / kind).glob('*.txt'))

@@ -10,7 +10,7 @@ from harness.load import Load
 from harness.processes import run
 from harness.trees import same_tree
 from harness.waiting import let_pass, wait_for
-from promises.tables import RELEASES
+from promises.tables import RELEASE
 
 DEFAULTS = {'tickTime': 2000, 'initLimit': 10, 'syncLimit': 5, 'minSessionTimeout': None, 'maxSessionTimeout': None,
             'leaderTimeoutMs': None, 'holdClientsMs': None, 'leaderDiskTimeoutMs': None}
@@ -19,7 +19,7 @@ DEFAULTS = {'tickTime': 2000, 'initLimit': 10, 'syncLimit': 5, 'minSessionTimeou
 @pytest.fixture(scope='module')
 def released():
     """The server of the last release, built from the history of this clone."""
-    return releases.paddock_server(RELEASES[-1])
+    return releases.paddock_server(RELEASE)
 
 
 def suspend_as_leader(member, load):
