@@ -4,7 +4,7 @@
  * with another clock takes over.  A time can then occur more than once, and the logs do not show which clock was right.
  * Reading all logs would take too long, so the search reads those in which the time is likely to occur.
  *
- * An archive can have thousands of logs on an object store, where each open is a request.  The search therefore bisects,
+ * An archive can have thousands of logs on an object store, where each open is a request.  So the search bisects,
  * and then looks at the logs around its result.  It looks at all logs only if it notices a time that goes back. */
 #include "history/history.h"
 

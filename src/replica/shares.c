@@ -12,7 +12,7 @@
  * Only quiet clients need this protection.  While every other active client also pipelines, or there is none, a client
  * counts as alone and has a much larger share.
  *
- * Syncs, and the reads behind them, are ahead of no write.  Up to a limit they do not count, unless they follow a write.
+ * Syncs, and the reads behind them, are ahead of no write.  Up to a limit they count only behind a write.
  *
  * Invariant: a client that is paused here has a request under way, whose end resumes it. */
 #include "replica/shares.h"

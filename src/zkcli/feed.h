@@ -24,7 +24,7 @@ void zk_cli_feed_begin(zk_cli_feed_t *feed, zk_shell_t *shell, const char *comma
  * at feed->until_ms.  ZK_CLIENT_FEED_AHEAD, after printing an error: the ensemble has not come so far. */
 int32_t zk_cli_feed_reach(zk_cli_feed_t *feed, int64_t zxid, int64_t *last);
 
-/* As zk_client_search_log, once there is a session.  After a failure the result is 0, and the next request reports it. */
+/* As zk_client_search_log, once there is a session.  A failure gives 0, and the next request reports it. */
 int64_t zk_cli_feed_search(zk_cli_feed_t *feed, zk_log_search_t search);
 
 /* Get the next changes, in the shell's arena.  OK with no changes after Ctrl+C and at feed->until_ms.
