@@ -37,7 +37,7 @@ static bool is_usable_directory(const char *path)
     return *path == '\0';
 }
 
-const char *zk_owner_password_at(apr_sockaddr_t *address, apr_pool_t *pool, zk_note_t *note)
+static const char *password_at(apr_sockaddr_t *address, apr_pool_t *pool, zk_note_t *note)
 {
     zk_ask_t ask = {.port = address->port};
     zk_permit_layer_t *permit;
@@ -64,6 +64,13 @@ const char *zk_owner_password_at(apr_sockaddr_t *address, apr_pool_t *pool, zk_n
     return ask.answer;
 }
 
+const char *zk_owner_fetch(apr_sockaddr_t *address, apr_pool_t *pool)
+{
+    zk_note_t ignored;
+
+    return password_at(address, pool, &ignored);
+}
+
 const char *zk_owner_password(const char *servers, apr_pool_t *pool, zk_note_t *note)
 {
     const char *password = NULL;
@@ -78,7 +85,7 @@ const char *zk_owner_password(const char *servers, apr_pool_t *pool, zk_note_t *
 
         (void)apr_sockaddr_info_get(&address, host->name, APR_UNSPEC, host->port, 0, pool);
         for (; address != NULL && password == NULL; address = address->next) {
-            password = zk_owner_password_at(address, pool, &later);
+            password = password_at(address, pool, &later);
             if (password == NULL && (address->family == APR_INET || address->next == NULL))
                 *note = later; /* nothing may listen at the IPv6 address of the same hostname */
         }

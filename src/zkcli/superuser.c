@@ -8,13 +8,6 @@
 #include "client/requests.h"
 #include "wire/code.h"
 
-static const char *fetch_password(apr_sockaddr_t *server, apr_pool_t *pool)
-{
-    zk_note_t ignored;
-
-    return zk_owner_password_at(server, pool, &ignored);
-}
-
 /* Each server has its own password, so the session must be on one that gives it. */
 static void move_to_owned_server(zk_shell_t *shell)
 {
@@ -35,7 +28,7 @@ static void move_to_owned_server(zk_shell_t *shell)
 
 void zk_cli_begin_superuser(zk_shell_t *shell)
 {
-    if (zk_client_begin_owner(shell->client, fetch_password))
+    if (zk_client_begin_owner(shell->client, zk_owner_fetch))
         move_to_owned_server(shell);
 }
 

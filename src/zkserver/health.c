@@ -125,7 +125,7 @@ int zk_health_command(zk_operator_t *op, const zk_operator_plan_t *plan)
     const char *mismatch;
 
     if (health != NULL && op->remote->credential == NULL && is_worth_a_permit(health, op->scratch) &&
-        zk_operator_become_owner(op))
+        zk_remote_list_become_owner(op->remote))
         health = collect(op, true, true);
     if (health == NULL)
         return zk_operator_fail(op, ZK_VERB_UNDECIDED, "%s did not complete the health check; try again",

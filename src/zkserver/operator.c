@@ -8,10 +8,8 @@
 #include "zkserver/operator.h"
 
 #include <stdarg.h>
-#include <apr_strings.h>
 
 #include "base/plat.h"
-#include "cli/owner.h"
 #include "zkserver/credential.h"
 #include "zkserver/join.h"
 
@@ -69,15 +67,20 @@ static bool needs_permit(const zk_operator_t *op, const zk_operator_plan_t *plan
     return !names_login(plan) && (rv != APR_SUCCESS || !plan->only_looks || !zk_remote_list_may_change(op->remote));
 }
 
-bool zk_operator_become_owner(zk_operator_t *op)
+/* For a server that is named by its address: continue as the owner of its data, after the attempt without a login has
+ * returned RV.  False if that is not needed, or fails. */
+static bool continue_as_owner(zk_operator_t *op, const zk_operator_plan_t *plan, apr_status_t rv)
 {
-    apr_sockaddr_t *address = op->remote->client != NULL ? zk_client_address(op->remote->client) : NULL;
     zk_note_t ignored;
-    const char *password = address != NULL ? zk_owner_password_at(address, op->verbs->pool, &ignored) : NULL;
 
-    if (password != NULL)
-        zk_remote_list_authenticate(op->remote, apr_pstrcat(op->verbs->pool, "super:", password, NULL));
-    return password != NULL;
+    if (plan->connect == NULL || names_login(plan))
+        return false;
+    if (rv == APR_SUCCESS)
+        return !plan->only_looks && zk_remote_list_become_owner(op->remote);
+    if (op->remote == NULL || !op->remote->requires_login)
+        return false;
+    op->remote->acts_as_owner = true;
+    return zk_remote_list_open(op->remote, &ignored) == APR_SUCCESS;
 }
 
 /* Replace the connection by one of an owner of the data; false if that fails. */
@@ -142,9 +145,8 @@ int zk_operator_open(zk_operator_t *op, zk_verbs_t *verbs, const zk_instance_t *
         rv = zk_remote_list_open(op->remote, &note);
         op->is_earlier_release = rv == ZK_E_UNSUPPORTED;
     }
-    if (rv == APR_SUCCESS && plan->connect != NULL && !plan->only_looks && !names_login(plan))
-        (void)zk_operator_become_owner(op);
-    if (!(needs_permit(op, plan, rv) && open_with_permit(op, plan)) && !open_with_login(op, &login, rv, &note))
+    if (!continue_as_owner(op, plan, rv) && !(needs_permit(op, plan, rv) && open_with_permit(op, plan)) &&
+        !open_with_login(op, &login, rv, &note))
         return ZK_VERB_UNDECIDED;
     return zk_operator_look(op) ? ZK_VERB_OK : zk_operator_lost(op);
 }

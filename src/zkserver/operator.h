@@ -65,8 +65,6 @@ typedef struct zk_operator {
 int zk_operator_open(zk_operator_t *op, zk_verbs_t *verbs, const zk_instance_t *instance,
                      const zk_operator_plan_t *plan);
 void zk_operator_close(zk_operator_t *op);
-/* Authenticate with the password that the server gives to the owner of its data; false if it gives none. */
-bool zk_operator_become_owner(zk_operator_t *op);
 
 /* Send ORDER to the member TO (NULL: the server of the connection), and keep its status. */
 zk_code_t zk_operator_order(zk_operator_t *op, zk_surveyed_t *to, zk_order_t order, int64_t argument);

@@ -8,6 +8,7 @@
 #include "base/log.h"
 #include "base/plat.h"
 #include "cli/output.h"
+#include "cli/owner.h"
 #include "client/ask.h"
 #include "client/requests.h"
 #include "wire/codec.h"
@@ -222,6 +223,8 @@ static apr_status_t connect_client(zk_remote_list_t *remote, zk_note_t *note)
         return zk_note(note, ZK_E_UNSUPPORTED, "%s " ZK_OPERATOR_FOREIGN, remote->connect);
     if (remote->credential != NULL)
         zk_client_authenticate(remote->client, "digest", zk_str(remote->credential));
+    if (remote->acts_as_owner)
+        (void)zk_remote_list_become_owner(remote);
     return APR_SUCCESS;
 }
 
@@ -424,6 +427,12 @@ void zk_remote_list_authenticate(zk_remote_list_t *remote, const char *credentia
 {
     remote->credential = credential;
     zk_client_authenticate(remote->client, "digest", zk_str(credential));
+}
+
+bool zk_remote_list_become_owner(zk_remote_list_t *remote)
+{
+    remote->acts_as_owner = true;
+    return zk_client_begin_owner(remote->client, zk_owner_fetch) && zk_client_is_owner(remote->client);
 }
 
 /* A set with a version that no znode has is refused for the right first, and changes nothing. */

@@ -26,6 +26,7 @@ typedef struct zk_remote_list {
     const zk_server_list_t *servers; /* as read last; lives as long as `pool` */
     const char *credential;          /* "user:password"; NULL: none */
     bool requires_login;             /* the servers turn away clients that have not authenticated */
+    bool acts_as_owner;              /* each connection sends the password that its server gives to an owner */
     bool only_looks;                 /* the operator will order no change */
     bool is_operator;                /* no session is wanted, and no list read: see operator.h */
     zk_str_t after_status;           /* the rest of the last answer to an order, in `arena` */
@@ -73,6 +74,10 @@ zk_code_t zk_remote_list_order(zk_remote_list_t *remote, const zk_maintenance_re
 
 /* Send CREDENTIAL ("user:password") on this connection and on each later one. */
 void zk_remote_list_authenticate(zk_remote_list_t *remote, const char *credential);
+
+/* On this connection and each later one, send the password that its server gives to the owner of its data.  False if
+ * this server gives none, or the client has a login. */
+bool zk_remote_list_become_owner(zk_remote_list_t *remote);
 
 /* Does the ensemble let this client change the list? */
 bool zk_remote_list_may_change(zk_remote_list_t *remote);

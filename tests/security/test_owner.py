@@ -116,6 +116,13 @@ def test_it_works_whatever_the_schemes_are(build, ours, folder, cfg):
     assert Visitor(server, 'super:' + password_of(server)).ask('GET', 'du', path='/').status == 200
 
 
+@pytest.mark.parametrize('words', [['health'], ['log-level', 'debug'], ['drain', '--force']], ids=lambda words: words[0])
+def test_an_address_is_enough_where_clients_must_log_in(ours, words):
+    server = Server(ours, {**NO_SUPERUSER, 'enforce.auth.enabled': 'true', 'enforce.auth.schemes': 'digest'}).start()
+    done = run(ours, *words, server.address, code=None)
+    assert done.stderr == '' and done.stdout != ''
+
+
 def test_it_works_on_a_port_that_has_only_tls(build, ours, authority):
     server = with_tls(Server(ours, {**NO_SUPERUSER, 'clientPort': None, 'clientPortAddress': None}), authority).launch()
     run(ours, 'status', '--wait', PATIENCE, server.config_path)
