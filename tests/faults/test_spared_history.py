@@ -1,5 +1,6 @@
 """Tests that a server without autopurge settings keeps old snapshots and logs, and that these give way to other files."""
 
+import contextlib
 import os
 import shutil
 from pathlib import Path
@@ -9,6 +10,7 @@ import pytest
 from archive import mounts
 from harness.client import Client
 from harness.data_files import logs, snapshots, write_many, write_until, zxid_of
+from harness.disk import Disk
 from harness.processes import run
 from harness.server import Server
 from harness.waiting import wait_for
@@ -121,6 +123,18 @@ def test_the_history_of_an_idle_server_gives_way_to_another_program(ours, filled
     wait_for(lambda: not before[0].exists(), 'the removal of further files')
     Client(server).create('/after')
     assert_no_disk_problem(server)
+
+
+def test_a_server_that_exceeds_a_hidden_quota_removes_the_history_as_it_exits(ours):
+    server, _ = on_disk(ours, '1g')
+    disk = Disk(server)
+    take_snapshots(server.start(), 12)
+    client = Client(server)
+    disk.fail('full', '/log.')
+    with contextlib.suppress(ConnectionError):
+        client.create('/rejected')
+    server.wait_for_log('Exiting JVM with code 1')
+    assert 3 <= len(snapshots(server)) <= 5
 
 
 def test_the_history_does_not_use_up_the_inodes(ours):

@@ -779,7 +779,7 @@ void zk_server_fail(zk_server_t *server, int exit_code, plat_service_event_t eve
     (void)event;
 }
 
-void zk_server_advise(const zk_server_t *server, apr_status_t rv, zk_note_t *note)
+void zk_server_advise(zk_server_t *server, apr_status_t rv, zk_note_t *note)
 {
     (void)server;
     if (APR_STATUS_IS_ENOSPC(rv))
