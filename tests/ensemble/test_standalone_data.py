@@ -67,12 +67,19 @@ def test_a_server_with_data_does_not_follow_an_ensemble_that_began_without_it(en
     assert stat_of(Server(ensemble[1].kind, {'dataDir': ensemble[1].data_dir}).start(), '/kept')
 
 
-def test_a_server_from_a_machine_image_joins_a_larger_tree_and_keeps_its_znode_in_a_file(ensemble):
-    run_alone(ensemble[1], lambda client: client.create('/smoke-test'))
+def test_a_server_from_a_machine_image_joins_a_larger_tree_and_keeps_its_znodes_in_a_file(ensemble):
+    run_alone(ensemble[1], lambda client: [client.create('/smoke-test' + name) for name in ('', '/a', '/b')])
     steps.create_many(launch(ensemble, 2, 3).settle()[2], 50)
     assert not refuses_at_start(ensemble[1])
     assert '/smoke-test' not in same_tree(ensemble)
     assert any(b'/smoke-test' in file.read_bytes() for file in files_of(ensemble[1]).glob('*.unmerged'))
+
+
+@pytest.mark.parametrize('count', [4, 10001], ids=['four znodes', 'too many to describe'])
+def test_an_original_refuses_a_much_larger_tree(ensemble, count):
+    run_alone(ensemble[1], lambda client: client.do_all(w.CREATE, (w.create(f'/app{number}') for number in range(count))))
+    steps.create_many(launch(ensemble, 2, 3).settle()[2], 50)
+    assert refuses_at_start(ensemble[1])
 
 
 def test_an_original_keeps_its_writes_although_its_earlier_copies_have_grown(ensemble):
