@@ -77,8 +77,8 @@ void zk_election_announce(zk_election_t *election, int64_t leader, int64_t mono_
 bool zk_election_may_be_skipped(const zk_election_t *election, int64_t mono_ms);
 
 /* Set the state of this server for the next elections.  IS_NEW: it has never had a state but a
- * restored one, so it votes only as long as no candidate of a higher rank is known.  HELD_ZXID: the last
- * zxid that its damaged files prove it held, sent to the others while it may not vote. */
+ * restored or standalone one, so it votes only as long as no candidate has an epoch or a higher rank.  HELD_ZXID: the
+ * last zxid that its damaged files prove it held, sent to the others while it may not vote. */
 void zk_election_set_state(zk_election_t *election, bool is_new, int64_t held_zxid);
 
 /* After that: this server was refused, and gives up its vote like a new one.  It then tells that it holds EPOCH and

@@ -38,7 +38,7 @@ struct zk_election {
     int64_t shunned_until_ms[ZK_VOTERS_MAX];
     bool is_unreachable[ZK_VOTERS_MAX]; /* see zk_election_exclude */
     int64_t excluded_until_ms;          /* for all of those; 0: there are none */
-    bool is_new;            /* never had a state */
+    bool is_new;            /* never had a state of the ensemble */
     int64_t refused_epoch;  /* see zk_election_set_refused; 0: it was not */
     int64_t held_zxid;      /* while this server may not vote */
     int64_t own_list_epoch; /* the last one in which this server served, if its leader had our static list; else 0 */

@@ -67,7 +67,7 @@ static void describe(lacking_text_t *text, int64_t sid, const zk_lacking_t *lack
 {
     add(text, "%sserver %" PRId64 " has no vote, because its data ", text->used > 0 ? "; " : "", sid);
     if (lacking->held_zxid == 0)
-        add(text, "directory is empty");
+        add(text, "directory is empty, or has only restored or standalone data");
     else if (lacking->held_zxid == ZK_HELD_UNKNOWN)
         add(text, "is damaged, or its latest logs are missing (how much it held is not known)");
     else

@@ -75,6 +75,20 @@ def test_a_server_from_a_machine_image_joins_a_larger_tree_and_keeps_its_znodes_
     assert any(b'/smoke-test' in file.read_bytes() for file in files_of(ensemble[1]).glob('*.unmerged'))
 
 
+def test_a_server_from_a_machine_image_does_not_elect_a_member_that_missed_writes(ensemble):
+    steps.create_many(ensemble.start(leader=3)[3], 50)
+    same_tree(ensemble)
+    ensemble[2].stop()
+    create(ensemble[3], '/late')
+    ensemble.kill_all()
+    shutil.rmtree(files_of(ensemble[1]))
+    run_alone(ensemble[1], lambda client: client.create('/smoke-test'))
+    offset = ensemble[2].log_size()
+    launch(ensemble, 1, 2)
+    wait_for(lambda: ensemble[2].role() or 'server 1 has no vote' in ensemble[2].log_since(offset), 'the decision')
+    assert '/late' in same_tree(launch(ensemble, 3).settle())
+
+
 @pytest.mark.parametrize('count', [4, 10001], ids=['four znodes', 'too many to describe'])
 def test_an_original_refuses_a_much_larger_tree(ensemble, count):
     run_alone(ensemble[1], lambda client: client.do_all(w.CREATE, (w.create(f'/app{number}') for number in range(count))))

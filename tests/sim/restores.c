@@ -85,6 +85,16 @@ void sim_restore_one(sim_t *sim, sim_server_t *server, uint64_t choice)
     zk_blob_release(backup.body);
 }
 
+void sim_restore_standalone(sim_t *sim, sim_server_t *server, size_t count)
+{
+    sim_snapshot_t snapshot = make_backup(sim, server, count);
+
+    snapshot.zxid = (int64_t)count;
+    sim_disk_empty(&server->disk);
+    sim_disk_add_snapshot(&server->disk, snapshot);
+    sim_trace(sim, "server %" PRId64 " gets the data of a standalone server", server->sid);
+}
+
 /* Let the committed history end after its first COUNT transactions. */
 static void rewind_history(sim_t *sim, size_t count)
 {

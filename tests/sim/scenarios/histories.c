@@ -371,15 +371,19 @@ static void refusers_wait(sim_t *sim, int variant)
     story_on(sim, old);
 }
 
-/* Two servers begin empty beside the restored data of the third. */
-static void restored_beside_new(sim_t *sim, int variant)
+/* Two servers begin empty beside the data of the third, which is restored or IS_STANDALONE. */
+static void begin_beside(sim_t *sim, int variant, bool is_standalone)
 {
+    enum { TXNS = 70 }; /* enough for the data to have znodes */
     sim_server_t *old = &sim->servers[variant % 3];
 
     story_leader(sim, 3);
     story_commits(sim, 90);
     story_all_off(sim);
-    sim_restore_one(sim, old, 8 * 70); /* late enough for the backup to have znodes */
+    if (is_standalone)
+        sim_restore_standalone(sim, old, TXNS);
+    else
+        sim_restore_one(sim, old, 8 * TXNS);
     story_new_history(sim);
     sim->has_two_histories = true;
     for (sim_server_t *server = sim->servers; server < sim->servers + 3; server++)
@@ -389,6 +393,16 @@ static void restored_beside_new(sim_t *sim, int variant)
         }
     story_commits(sim, 50);
     meet(sim, old, 0);
+}
+
+static void restored_beside_new(sim_t *sim, int variant)
+{
+    begin_beside(sim, variant, false);
+}
+
+static void standalone_beside_new(sim_t *sim, int variant)
+{
+    begin_beside(sim, variant, true);
 }
 
 /* OLD is refused.  Then all are restarted, several times, until the others have passed its epoch. */
@@ -482,8 +496,9 @@ static void damaged_and_ahead(sim_t *sim, int variant)
     story_leader(sim, 3);
 }
 
-/* A member has a new disk, and the only other one that is up was away for the last writes. */
-static void empty_and_behind(sim_t *sim, int variant)
+/* A member has a new disk, which may be FROM_IMAGE and have standalone data.  The only other member that is up was
+ * away for the last writes. */
+static void replace_beside_behind(sim_t *sim, int variant, bool from_image)
 {
     sim_server_t *leader, *behind, *emptied;
 
@@ -495,15 +510,28 @@ static void empty_and_behind(sim_t *sim, int variant)
     story_commits(sim, 10);
     story_off(sim, emptied);
     story_off(sim, leader);
-    sim_disk_empty(&emptied->disk);
+    if (from_image)
+        sim_restore_standalone(sim, emptied, 1 + (size_t)variant);
+    else
+        sim_disk_empty(&emptied->disk);
     story_on(sim, emptied);
     story_on(sim, behind);
     story_pass(sim, 8000);
     if (sim_server_serves(sim, behind) || sim_server_serves(sim, emptied))
-        sim_fail(sim, "an empty member helped to elect a leader that lacks what was acknowledged");
+        sim_fail(sim, "a replaced member helped to elect a leader that lacks what was acknowledged");
     story_on(sim, leader);
     story_leader(sim, 3);
     story_commits(sim, 5);
+}
+
+static void empty_and_behind(sim_t *sim, int variant)
+{
+    replace_beside_behind(sim, variant, false);
+}
+
+static void image_and_behind(sim_t *sim, int variant)
+{
+    replace_beside_behind(sim, variant, true);
 }
 
 static void slow_to_notice(sim_config_t *config)
@@ -624,6 +652,8 @@ const story_t sim_stories_histories[] = {
      long_memory, refusers_wait, 12},
     {"restored kept", "an unrelated tree does not replace restored data", "restored_not_compared", current_release,
      restored_beside_new, 3},
+    {"standalone kept", "an unrelated tree does not replace standalone data", "standalone_data_overwritten",
+     current_release, standalone_beside_new, 3},
     {"refused", "a server that was refused wins no election", "refused_member_wins", short_memory,
      refused_and_restarted, 3},
     {"refused kept", "a server that was refused keeps its data", "refused_member_overwritten", short_memory,
@@ -638,6 +668,8 @@ const story_t sim_stories_histories[] = {
      "damaged_files_ignored", long_memory, damaged_and_ahead, 12},
     {"empty disk", "a server with a new disk does not elect one that missed writes",
      "empty_member_votes", long_memory, empty_and_behind, 12},
+    {"machine image", "a server with standalone data does not elect a member that missed writes",
+     "standalone_data_votes", long_memory, image_and_behind, 12},
     {"deposed", "a server with a new disk gives no quorum to a leader that it helped to replace",
      "lost_disk_counts_at_once", slow_to_notice, deposed_and_emptied, 12},
     {"new ensemble", "a new ensemble starts again after a crash during its first election",
