@@ -8,7 +8,8 @@
  * operator's choices follow from ZK_HEALTH_CHOICES on. */
 const char *zk_zab_refusal(const zk_zab_t *zab);
 
-/* Is there a refusal that survives a restart?  Only memory tells that a candidate lacks a committed write. */
+/* Has this server refused a leader that serves?  If the refused server is only a candidate, it may be the one at fault,
+ * and a failed health check would restart or replace the intact members. */
 bool zk_zab_has_lasting_refusal(const zk_zab_t *zab);
 
 #define ZK_NOT_FOLLOWED                                                                                                \

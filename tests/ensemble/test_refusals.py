@@ -111,6 +111,20 @@ def test_a_standalone_server_and_an_empty_one_serve_without_the_third(ours, kind
     assert '/app/new' in same_tree(launch(ensemble, 3).settle())
 
 
+def test_ruok_does_not_blame_the_members_that_refuse_a_candidate(ours):
+    """Server 1 has run standalone, so it has the highest zxid, but lacks a write."""
+    ensemble = steps.patient([ours] * 3).start(leader=3)
+    create(ensemble[1], '/before')
+    steps.wait_until_logged(ensemble[1], '/before')
+    ensemble[1].stop()
+    create(ensemble[2], '/after')
+    ensemble.kill_all()
+    run_alone(ensemble[1], lambda client: [client.create(f'/apart{number}') for number in range(8)])
+    ensemble[1].launch().wait_for_log('LOOKING')
+    ensemble[2].launch().wait_for_log('refuses to follow server 1')
+    assert ensemble[2].word('ruok') == 'imok'
+
+
 def test_ruok_does_not_invite_a_restart_that_would_give_up_writes(ours):
     """Server 1 wins by the epoch that it has begun as the only voter. Only the memory of server 2 proves what it lacks."""
     ensemble = steps.patient([ours] * 3, cfg={'standaloneEnabled': 'false'}).start(leader=3)
