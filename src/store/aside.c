@@ -165,12 +165,13 @@ static apr_status_t rename_durably(const zk_store_t *store, const char *from, co
  * last, so the result is the same after a crash. */
 static bool is_standalone_data(const zk_store_t *store, apr_pool_t *scratch)
 {
+    const bool is_member = store->options.others_vote || store->options.is_only_voter;
     int64_t epoch, zxid = zk_data_files_newest(store->log_dir, "log", scratch);
 
     if (zxid < 0)
         zxid = zk_data_files_newest(store->snapshot_dir, "snapshot", scratch);
     (void)zk_epoch_read(&epoch, store, "currentEpoch", scratch, NULL);
-    return store->options.others_vote && epoch == 0 && zxid > 0 && zxid >> 32 == 0;
+    return is_member && epoch == 0 && zxid > 0 && zxid >> 32 == 0;
 }
 
 apr_status_t zk_store_finish_install(zk_store_t *store, apr_pool_t *scratch, zk_note_t *note)

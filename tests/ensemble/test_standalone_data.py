@@ -75,6 +75,14 @@ def test_a_server_from_a_machine_image_joins_a_larger_tree_and_keeps_its_znodes_
     assert any(b'/smoke-test' in file.read_bytes() for file in files_of(ensemble[1]).glob('*.unmerged'))
 
 
+def test_an_observer_of_a_sole_voter_keeps_its_standalone_data_in_a_file(ours):
+    ensemble = steps.patient([ours] * 2, observers=[2], cfg={'standaloneEnabled': 'false'})
+    run_alone(ensemble[2], lambda client: client.create('/smoke-test'))
+    steps.create_many(launch(ensemble, 1).settle()[1], 50)
+    assert not refuses_at_start(ensemble[2])
+    assert any(b'/smoke-test' in file.read_bytes() for file in files_of(ensemble[2]).glob('*.unmerged'))
+
+
 def test_a_server_from_a_machine_image_does_not_elect_a_member_that_missed_writes(ensemble):
     steps.create_many(ensemble.start(leader=3)[3], 50)
     same_tree(ensemble)

@@ -94,6 +94,24 @@ def recovery(reader, box):
     assert box.run('zkcli -q ls /').split() == ['n2', 'n3', 'n4', 'n5', 'n6', 'zookeeper']
 
 
+@scene('recovery.md#Load .unmerged files')
+def unmerged(reader, box):
+    """The standalone server joins the larger tree of a sole voter, as its observer."""
+    servers = 'standaloneEnabled=false', 'server.1=127.0.0.1:2888:3888:observer', 'server.2=127.0.0.1:2889:3889'
+    standalone(box, 'dataDir=/srv/zk', path='/srv/zk/zoo.cfg')
+    box.run('zkcli -q create /app && zkcli -q create /app/config kept && zkServer.sh stop /srv/zk/zoo.cfg')
+    box.run('mkdir data && echo 2 > data/myid && echo 1 > /srv/zk/myid')
+    standalone(box, 'clientPort=2182', 'admin.enableServer=false', *servers)
+    box.run("zkServer.sh status --wait 100 ./zoo.cfg && printf 'create /n%d\\n' {1..20} | zkcli -q -server localhost:2182")
+    standalone(box, 'dataDir=/srv/zk', *servers, path='/srv/zk/zoo.cfg')
+    box.run('zkServer.sh status --wait 100 /srv/zk/zoo.cfg')
+    assert '/app' not in tree_at(2182)
+    reader.answer('zktool restore-subtree', '(yes/no) ', 'yes')
+    assert box.run('zkcli -q get /app/config').strip() == 'kept'
+    assert '/n20' in tree_at(2182)
+    box.run('zktool recover --to restored --ids 1,2 --above 0x100000100 unmerged')
+
+
 def damage_a_log(box):
     """The create of /n7 is the transaction 0x7."""
     standalone(box, 'dataDir=/srv/zk', path='/srv/zk/zoo.cfg')
