@@ -21,8 +21,8 @@ SAMPLE = {
     'accident': ('ran-standalone-sessions first-after-full-stop', 'empty-disk while-others-serve',
                  'older-copy while-others-serve',
                  'ran-as-sole-voter-writes before-full-restart'),  # protect_data saves a refusal
-    'deciding': ('deciding-member standalone-image-writes',),
-    'original': ('many-znodes new-first grown',
+    'deciding': ('deciding-member standalone-image-writes',),  # has_standalone_data in standing.c
+    'original': ('many-znodes new-first grown',  # LEFTOVER_ZNODES_MAX in is_leftover
                  'one-znode new-first used',  # is_leftover compares the sizes of the trees
                  'many-znodes original-first image-znodes=10'),  # keeps in zk_standing_refuse_leader
     'lists': ('3-to-5 leader=3 kill after-restart-2',),
