@@ -268,6 +268,9 @@ const char *zk_config_text(const zk_config_t *config, const char *key);
  * does not know KEY. */
 bool zk_config_may_show(const char *key);
 
+/* Does the name of KEY, which this server need not know, say that its value is a secret? */
+bool zk_config_names_secret(const char *key);
+
 /* The text of zoo.cfg with *** for each value that may not be shown; in POOL.  NULL without such a file. */
 const char *zk_config_show_text(const zk_config_t *config, apr_pool_t *pool);
 

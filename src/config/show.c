@@ -51,6 +51,11 @@ static bool has_unknown_end(const char *name)
     return false;
 }
 
+bool zk_config_names_secret(const char *key)
+{
+    return names_secret(key, key + strlen(key)) && !zk_config_may_show(key);
+}
+
 bool zk_config_may_show(const char *key)
 {
     size_t prefix = strlen(ZK_CONFIG_PROPERTY_PREFIX);

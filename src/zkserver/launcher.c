@@ -121,6 +121,19 @@ static bool runs_class(const java_command_t *command, const char *name)
 
 /* ---- the server ---- */
 
+/* Export the options, and then overwrite their secrets in the command line, which all users can read. */
+static void export_options(const java_command_t *command)
+{
+    zk_java_options_export(command->options);
+    for (int i = 0; i < command->options->nelts; i++) {
+        char *word = APR_ARRAY_IDX(command->options, i, char *);
+        zk_java_option_t option;
+
+        if (zk_java_option_parse(&option, word, command->pool) && zk_config_names_secret(option.name))
+            memset(word + strlen(word) - strlen(option.value), '*', strlen(option.value));
+    }
+}
+
 /* Init scripts discard standard output, because ZooKeeper writes its own log file. */
 static void open_log(apr_pool_t *scratch)
 {
@@ -169,7 +182,7 @@ static int run_server(const java_command_t *command, zk_verbs_serve_fn_t *serve)
     argv[1] = "--";
     memcpy((void *)(argv + 2), words, (size_t)count * sizeof(*argv));
     plat_process_init();
-    zk_java_options_export(command->options);
+    export_options(command);
     launched.is_standalone_class = runs_class(command, ZK_STANDALONE_CLASS);
     if (plat_output_is_discarded())
         open_log(command->pool);

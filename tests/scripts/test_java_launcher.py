@@ -99,6 +99,15 @@ def test_the_command_of_a_tool_becomes_a_server_that_a_stop_script_finds(launche
     assert 'Options for a JVM have no effect: -' in stop(server)
 
 
+def test_ps_shows_no_password_and_the_server_has_it(launcher):
+    jaas = launcher.home.root / 'jaas.conf'
+    jaas.write_text('Server { org.apache.zookeeper.server.auth.DigestLoginModule required user_ann="a"; };')
+    secret, path = '-Dzookeeper.SASLAuthenticationProvider.superPassword=', f'-Djava.security.auth.login.config={jaas}'
+    server = launcher.start(secret + 'hush', '-Dother.password=hush', path, QUORUM, launcher.config)
+    assert command_line(server.pid).decode().split('\0')[1:4] == [secret + '****', '-Dother.password=****', path]
+    Client(launcher.port, login=('super', 'hush')).create('/a')
+
+
 @pytest.mark.needs('start-stop-daemon')
 def test_the_commands_of_debians_init_script_find_and_stop_the_server(launcher):
     pid_file, logs = launcher.home.root / 'pid', launcher.home.root / 'logs'
