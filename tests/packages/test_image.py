@@ -381,7 +381,11 @@ def test_a_volume_at_conf_keeps_the_list_itself(container):
 
 def test_reconfig_keeps_passwords_off_the_data_volume_and_zoo_cfg_in_conf(container, authority):
     zoo = container({**RECONFIG, 'ZOO_ENABLE_AUTH': 'yes', 'ZOO_CLIENT_USER': 'ann', 'ZOO_CLIENT_PASSWORD': 'hush-hush',
-                     'ZOO_CFG_SASLAuthenticationProvider_superPassword': 'hush-super',
+                     'ZOO_CFG_SASLAuthenticationProvider_superPassword': 'hush-\'s "super"\\=',
+                     'ZOO_ENABLE_PROMETHEUS_METRICS': 'yes', 'ZOO_CFG_metricsProvider_httpsPort': 7443,
+                     'ZOO_CFG_metricsProvider_ssl_keyStore_location': '/tls/server.p12',
+                     'ZOO_CFG_metricsProvider_ssl_keyStore_password': PASSWORD,
+                     'ZOO_CFG_metricsProvider_ssl_trustStore_location': '/tls/ca.pem',
                      'ZOO_TLS_CLIENT_ENABLE': 'yes', 'ZOO_TLS_CLIENT_KEYSTORE_FILE': '/tls/server.p12',
                      'ZOO_TLS_CLIENT_KEYSTORE_PASSWORD': '\\u%04x%s' % (ord(PASSWORD[0]), PASSWORD[1:]),
                      'ZOO_TLS_CLIENT_TRUSTSTORE_FILE': '/tls/ca.pem'}, mounts={'/tls': authority.home}).start()
@@ -389,7 +393,8 @@ def test_reconfig_keeps_passwords_off_the_data_volume_and_zoo_cfg_in_conf(contai
     assert 'Mode: leader' in zoo.exec('zkServer.sh', 'status', '/conf/zoo.cfg')
     zoo.exec('grep', '-r', '-e', 'hush-', '-e', PASSWORD[1:], '/data', code=1)
     zoo.port = 3181
-    create(zoo, '/a', tls=authority.context('server'), login=('super', 'hush-super'))
+    create(zoo, '/a', tls=authority.context('server'), login=('super', 'hush-\'s "super"='))
+    assert is_listening(7443, zoo.host)
 
 
 def test_the_new_container_of_a_removed_server_starts_without_a_vote(container):

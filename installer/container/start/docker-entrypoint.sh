@@ -70,6 +70,12 @@ read_file() {
 # Give the server a property that every other source overrides.
 define() { export JAVA_TOOL_OPTIONS="-D$1=${2// /} ${JAVA_TOOL_OPTIONS:-}"; }
 
+# The same for a value that may have spaces and quotes.
+define_exactly() {
+    local quote=\' quoted_quote=\'\"\'\"\'
+    export JAVA_TOOL_OPTIONS="-D$1='${2//$quote/$quoted_quote}' ${JAVA_TOOL_OPTIONS:-}"
+}
+
 # An existing file counts, as in the official image.  Variables may still say who can administer, where it does not.
 compare_with_file() {
     local key administration='^(4lw.commands.whitelist|admin.enableServer|admin.serverAddress)$'

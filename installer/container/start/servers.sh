@@ -18,6 +18,9 @@ withhold_vote() { # DATA_DIRECTORY REASON
 
 outlives_container() { is_mounted "$1" && [[ -z ${is_temporary[$(realpath "$1")]:-} ]]; } # DIRECTORY
 
+# zoo.cfg has Java's escape sequences, and a password file or a property has none.
+unescape() { printf %b "$(sed -E 's/(\\[\\tnrfu])|\\(.)/\1\2/g' <<<"$1")"; } # VALUE
+
 # The server saves a new list beside zoo.cfg, and refers to it there.  If that directory is lost with the container, put
 # zoo.cfg beside the data, and set `link` to its usual path.  The passwords stay in the container.
 place_config() {
@@ -27,12 +30,11 @@ place_config() {
     [[ $kept = /* ]] || kept=$PWD/$kept
     link=$config config=$kept spare=yes
     for key in "${keys[@]}"; do
-        if [[ $key =~ ^ssl\..*Store\.password$ && ${value[$key]} ]]; then
-            # zoo.cfg has Java's escape sequences, and a password file has none.
-            write "${link%/*}/$key" 077 "$(printf %b "$(sed -E 's/(\\[\\tnrfu])|\\(.)/\1\2/g' <<<"${value[$key]}")")"
+        if [[ $key =~ (^|\.)ssl\..*Store\.password$ && ${value[$key]} ]]; then
+            write "${link%/*}/$key" 077 "$(unescape "${value[$key]}")"
             put_default "${key}Path" "$(realpath "${link%/*}/$key")"
-        elif [[ $key = *.superPassword && ${value[$key]} != *[[:space:]\"\'\\]* ]]; then
-            define "zookeeper.${key#zookeeper.}" "${value[$key]}"
+        elif [[ $key = *.superPassword ]]; then
+            define_exactly "zookeeper.${key#zookeeper.}" "$(unescape "${value[$key]}")"
         else
             continue
         fi
