@@ -90,7 +90,7 @@ def test_it_shows_the_past_and_goes_on_from_a_zxid(server, client, cli):
     client.create('/app', b'x', flags=w.EPHEMERAL)
     client.set('/app', b'\xff')
     client.create('/other', b'x')
-    keys = 'zxid', 'session', 'op', 'path', 'kind', 'old', 'data', 'dataBase64'
+    keys = 'zxid', 'session', 'op', 'path', 'kind', 'oldData', 'data', 'dataBase64'
     assert [tuple(map(change.get, keys)) for change in cli.json(server, 'history', '/app')] == [
         ('0x2', session, 'create', '/app', 'ephemeral', None, 'x', None),
         ('0x3', session, 'setData', '/app', None, 'x', None, '/w==')]
