@@ -68,7 +68,16 @@ static void keep_path(zk_shell_t *shell, zk_str_t path, void *baton)
 typedef struct acl_change {
     zk_shell_t *shell;
     const apr_array_header_t *paths;
+    apr_array_header_t *lost; /* the paths whose requests were in flight when the connection was lost */
 } acl_change_t;
+
+static void report_acl(zk_shell_t *shell, const char *path, int32_t code)
+{
+    if (shell->options.is_quiet)
+        zk_cli_finish(shell, code, path);
+    else if (code != ZK_CODE_OK) /* no line end, as in upstream */
+        zk_cli_print_code(&shell->out, code, path);
+}
 
 static void on_acl_set(void *baton, size_t item, int32_t code, zk_str_t body)
 {
@@ -76,10 +85,31 @@ static void on_acl_set(void *baton, size_t item, int32_t code, zk_str_t body)
     const char *path = APR_ARRAY_IDX(change->paths, item, const char *);
 
     (void)body;
-    if (change->shell->options.is_quiet)
-        zk_cli_finish(change->shell, code, path);
-    else if (code != ZK_CODE_OK) /* no line end, as in upstream */
-        zk_cli_print_code(&change->shell->out, code, path);
+    if (code == ZK_CODE_CONNECTION_LOSS)
+        APR_ARRAY_PUSH(change->lost, const char *) = path;
+    else
+        report_acl(change->shell, path, code);
+}
+
+/* Wait for all responses, and repeat the lost requests.  These go one by one, so that a failed attempt to reconnect
+ * skips only one znode. */
+static void finish_acls(zk_pipeline_t *pipeline, zk_acl_vector_t acl, int32_t version)
+{
+    const acl_change_t *change = pipeline->baton;
+    zk_shell_t *shell = change->shell;
+
+    zk_pipeline_finish(pipeline);
+    for (int i = 0; i < change->lost->nelts; i++) {
+        const char *path = APR_ARRAY_IDX(change->lost, i, const char *);
+        int32_t code;
+
+        zk_arena_reset(shell->arena);
+        code = zk_client_set_acl(shell->client, zk_str(path), acl, version, NULL, shell->arena);
+        if (code == ZK_CODE_NO_AUTH || code == ZK_CODE_BAD_VERSION) /* the first request may be the cause */
+            code = ZK_CODE_CONNECTION_LOSS;
+        report_acl(shell, path, code);
+    }
+    apr_array_clear(change->lost);
 }
 
 /* setAcl -R: PATH and everything below it; znodes that refuse are named and skipped.  The whole
@@ -87,7 +117,7 @@ static void on_acl_set(void *baton, size_t item, int32_t code, zk_str_t body)
 static int set_acl_below(zk_shell_t *shell, const char *path, const char *text, int32_t version)
 {
     apr_array_header_t *paths = apr_array_make(shell->scratch, 64, sizeof(const char *));
-    acl_change_t change = {shell, paths};
+    acl_change_t change = {shell, paths, apr_array_make(shell->scratch, 1, sizeof(const char *))};
     zk_pipeline_t pipeline = {.channel = zk_client_channel(shell->client), .baton = &change};
     zk_buffer_t repeated = ZK_BUFFER_INIT; /* messages that were printed already */
     zk_arena_t *kept = zk_arena_create();
@@ -108,8 +138,10 @@ static int set_acl_below(zk_shell_t *shell, const char *path, const char *text, 
         zk_arena_reset(shell->arena);
         request.path = zk_client_path_absolute(zk_client_chroot(shell->client), request.path, shell->arena);
         zk_pipeline_send(&pipeline, ZK_OP_SET_ACL, &zk_record_set_acl_request, &request, on_acl_set, (size_t)i);
+        if (change.lost->nelts > 0)
+            finish_acls(&pipeline, acl, version);
     }
-    zk_pipeline_finish(&pipeline);
+    finish_acls(&pipeline, acl, version);
     zk_buffer_free(&repeated);
     zk_arena_destroy(kept);
     return zk_cli_finish(shell, code, path);

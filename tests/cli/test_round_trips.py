@@ -37,6 +37,20 @@ def test_set_acl(build, server, client):
     assert acl_of(client, PATHS[-1]) == READ_AND_ADMIN
 
 
+def test_set_acl_repeats_the_requests_that_a_lost_connection_takes_along(build, server, client):
+    watcher, cuts = Client(server), []
+
+    def cut_once(position, data):
+        if cuts or watcher.exists('/locks').aversion == 0:
+            return data
+        cuts.append(position)
+        return None
+
+    done = run(build.cli, '-q', '-server', Relay(server.port, cut_once).address, 'setAcl', '-R', '/locks', 'world:anyone:ra')
+    assert cuts and 'ConnectionLoss' not in done.stderr
+    assert all(acl_of(client, path) == READ_AND_ADMIN for path in PATHS)
+
+
 def test_the_counters_of_import(build, server, client, folder):
     run(build.cli, '-server', server.address, 'export', '/locks', folder + '/export')
     target = Server(build.server).start()
