@@ -80,7 +80,7 @@ static void answer(zk_http_exchange_t *exchange, const char *path, const zk_chan
 
 static void search_log(zk_http_exchange_t *exchange, zk_console_visitor_t *visitor, const char *path, int64_t zxid)
 {
-    const zk_search_request_t request = {{zk_str(path), false, -1, 0}, {false, zxid}};
+    const zk_search_request_t request = {{zk_str(path), false, -1, 0}, {.limit = zxid}};
     zk_changes_response_t response = {.zxid = 0};
     zk_arena_t *arena = zk_arena_create();
     zk_code_t code = zk_console_session_call(zk_console_session_of(visitor), ZK_OP_CHANGES, &zk_record_search_request,

@@ -29,6 +29,17 @@ struct zk_feed_thread {
 
 /* ---- the thread ---- */
 
+static int64_t find_time(const zk_history_t *history, const zk_log_search_t *search, apr_pool_t *scratch)
+{
+    zk_note_t doubt;
+
+    if (search->wants_last)
+        return zk_history_find_time(history, search->limit, scratch, &doubt);
+    if (zk_history_time_after(history, 0, scratch) > search->limit) /* the first occurrence is before these files */
+        return -1;
+    return zk_history_find_time(history, search->limit, scratch, NULL);
+}
+
 /* The zxid that SEARCH finds among the committed transactions; -1: none. */
 static int64_t search_log(const zk_feed_source_t *source, const zk_log_search_t *search, int64_t upto_zxid)
 {
@@ -39,7 +50,7 @@ static int64_t search_log(const zk_feed_source_t *source, const zk_log_search_t 
     apr_pool_create_unmanaged_ex(&scratch, zk_pool_abort, NULL);
     history = source->list(source->state, upto_zxid, scratch);
     if (history != NULL)
-        zxid = search->is_time ? zk_history_find_time(history, search->limit, scratch, NULL)
+        zxid = search->is_time ? find_time(history, search, scratch)
                                : zk_history_find_zxid(history, search->limit, scratch);
     apr_pool_destroy(scratch);
     return zxid < upto_zxid ? zxid : upto_zxid;

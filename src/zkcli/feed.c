@@ -45,6 +45,8 @@ static int32_t await_session(void *owner, bool is_retry)
     int64_t since_ms = plat_monotonic_ms();
 
     (void)is_retry;
+    if (feed->has_no_server)
+        return NO_SERVER;
     while (!is_over(feed)) {
         zk_client_state_t state = zk_client_state(shell->client);
         /* Servers whose data was restored refuse a session that has seen later changes, and never say that it has
@@ -60,9 +62,10 @@ static int32_t await_session(void *owner, bool is_retry)
         if (!feed->is_following && !has_expired && zk_client_session_id(shell->client) == 0) {
             int32_t code = zk_client_sync(shell->client, zk_str("/"), shell->arena);
 
-            if (zk_client_session_id(shell->client) == 0)
-                return code == ZK_CODE_CONNECTION_LOSS ? NO_SERVER : code;
-            continue;
+            if (zk_client_session_id(shell->client) != 0)
+                continue;
+            feed->has_no_server = code == ZK_CODE_CONNECTION_LOSS;
+            return feed->has_no_server ? NO_SERVER : code;
         }
         if (has_expired) {
             feed->consumer.has_watch = false;

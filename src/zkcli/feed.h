@@ -13,6 +13,7 @@ typedef struct zk_cli_feed {
     bool is_following;   /* it waits for a server; else it tries each once, as other commands do */
     zk_client_feed_t consumer;
     bool has_news;    /* an event of its watch came since the last request */
+    bool has_no_server; /* the first connection has failed */
     int64_t until_ms; /* when to stop waiting for a server, by the monotonic clock; 0: never */
 } zk_cli_feed_t;
 

@@ -64,7 +64,7 @@ static int take_from(zk_cli_feed_t *feed, const char *text, request_t *request)
     if (!zk_cli_take_moment(feed->shell, "--from", text, &from))
         return ZK_CLI_FAILED;
     feed->consumer.zxid =
-        from.zxid >= 0 ? from.zxid : zk_cli_feed_search(feed, (zk_log_search_t){true, from.time_ms - 1});
+        from.zxid >= 0 ? from.zxid : zk_cli_feed_search(feed, (zk_log_search_t){true, from.time_ms - 1, false});
     feed->consumer.may_begin_later = from.zxid < 0;
     request->since_ms = from.zxid >= 0 ? 0 : from.time_ms;
     return ZK_CLI_OK;

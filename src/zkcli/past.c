@@ -123,14 +123,23 @@ static bool is_unchanged(zk_shell_t *shell, const char *path, const zk_cli_momen
            !zk_cli_is_after(moment, stat.mzxid, stat.mtime);
 }
 
-/* Find the last change up to END_ZXID, the zxid of the moment, or 0 if that is unknown. */
+/* Find the last change up to the moment.  END_ZXID is the server's last record up to then, or 0 if unknown. */
 static int32_t search_backwards(zk_cli_feed_t *feed, past_search_t *search, int64_t end_zxid)
 {
     int64_t start = end_zxid, step = FIRST_STEP_TXNS;
+    /* This server may lack the records that follow END_ZXID, and the moment may lie among them. */
+    int64_t until_zxid = search->moment.zxid >= 0 ? search->moment.zxid : end_zxid + 1;
 
     for (int i = 0; i < STEPS_MAX && start > step; i++, step *= STEP_FACTOR) {
-        start = zk_cli_feed_search(feed, (zk_log_search_t){false, start - step});
-        if (start == 0 || search_log(feed, search, start, end_zxid) != ZK_CODE_OK || feed->consumer.skipped_zxid > 0)
+        int32_t code;
+
+        start = zk_cli_feed_search(feed, (zk_log_search_t){.limit = start - step});
+        if (start == 0)
+            break;
+        code = search_log(feed, search, start, until_zxid);
+        if (code != ZK_CODE_OK)
+            return code;
+        if (feed->consumer.skipped_zxid > 0)
             break;
         if (search->last != 0 && search->has_gap) /* only the creation tells whether the znode was ephemeral */
             break;
@@ -194,8 +203,8 @@ int zk_cli_find_past(zk_shell_t *shell, const char *path, const char *text, zk_s
     code = search.moment.zxid < 0 ? ZK_CODE_OK : zk_cli_feed_reach(&feed, search.moment.zxid, NULL);
     if (code == ZK_CODE_OK) {
         bool is_time = search.moment.zxid < 0;
-        int64_t end_zxid =
-            zk_cli_feed_search(&feed, (zk_log_search_t){is_time, is_time ? search.moment.time_ms : search.moment.zxid});
+        int64_t limit = is_time ? search.moment.time_ms : search.moment.zxid;
+        int64_t end_zxid = zk_cli_feed_search(&feed, (zk_log_search_t){is_time, limit, true});
 
         if (end_zxid > 0 && is_unchanged(shell, path, &search.moment, data))
             return ZK_CLI_OK;
