@@ -10,6 +10,7 @@
 #include <string.h>
 #include <apr_strings.h>
 
+#include "base/properties.h"
 #include "base/utf8.h"
 
 #define UTF8_MARK "\xef\xbb\xbf"
@@ -33,71 +34,17 @@ static int high_byte(const char *text, size_t size)
     return -1;
 }
 
+size_t zk_decode_mark_size(const char *text, size_t size)
+{
+    return size >= UTF8_MARK_BYTES && memcmp(text, UTF8_MARK, UTF8_MARK_BYTES) == 0 ? UTF8_MARK_BYTES : 0;
+}
+
 zk_encoding_t zk_encoding_of(const char *text, size_t size)
 {
-    if (size >= UTF8_MARK_BYTES && memcmp(text, UTF8_MARK, UTF8_MARK_BYTES) == 0)
+    if (zk_decode_mark_size(text, size) > 0)
         return ZK_ENCODING_MARKED;
     return high_byte(text, size) >= 0 ? ZK_ENCODING_UTF16 : ZK_ENCODING_PLAIN;
 }
-
-/* Append UNIT to OUT, which has room for 6 bytes.  After a backslash that escapes it
- * (IS_ESCAPED), that backslash begins the \uXXXX. */
-static size_t put_unit(char *out, uint32_t unit, bool is_escaped)
-{
-    static const char digits[] = "0123456789abcdef";
-    size_t size = 0;
-
-    if (unit < 0x80) {
-        out[0] = (char)unit;
-        return 1;
-    }
-    if (!is_escaped)
-        out[size++] = '\\';
-    out[size++] = 'u';
-    out[size++] = digits[unit >> 12];
-    out[size++] = digits[unit >> 8 & 15];
-    out[size++] = digits[unit >> 4 & 15];
-    out[size++] = digits[unit & 15];
-    return size;
-}
-
-static void decode_utf16(const char **text, size_t *size, apr_pool_t *pool)
-{
-    const uint8_t *bytes = (const uint8_t *)*text;
-    size_t high = (size_t)high_byte(*text, *size);
-    char *out = apr_palloc(pool, *size / 2 * 6 + 1);
-    bool is_escaped = false;
-    size_t written = 0;
-    size_t i;
-
-    for (i = 0; i + 1 < *size; i += 2) {
-        uint32_t unit = (uint32_t)bytes[i + high] << 8 | bytes[i + 1 - high];
-
-        if (i == 0 && unit == 0xfeff)
-            continue;
-        written += put_unit(out + written, unit, is_escaped);
-        is_escaped = unit == '\\' && !is_escaped;
-    }
-    *text = out;
-    *size = written;
-}
-
-void zk_decode_text(const char **text, size_t *size, apr_pool_t *pool)
-{
-    switch (zk_encoding_of(*text, *size)) {
-    case ZK_ENCODING_MARKED:
-        *text += UTF8_MARK_BYTES;
-        *size -= UTF8_MARK_BYTES;
-        break;
-    case ZK_ENCODING_UTF16:
-        decode_utf16(text, size, pool);
-        break;
-    case ZK_ENCODING_PLAIN:
-        break;
-    }
-}
-
-/* ---- to UTF-8 ---- */
 
 static void put_utf16(zk_transcoder_t *transcoder, zk_buffer_t *out, uint32_t unit)
 {
@@ -170,5 +117,29 @@ void zk_decode_to_utf8(const char **text, size_t *size, apr_pool_t *pool)
         zk_buffer_consume(&out, UTF8_MARK_BYTES);
     *size = zk_buffer_size(&out);
     *text = *size > 0 ? apr_pstrmemdup(pool, (const char *)zk_buffer_bytes(&out), *size) : "";
+    zk_buffer_free(&out);
+}
+
+void zk_decode_text(const char **text, size_t *size, apr_pool_t *pool)
+{
+    const zk_encoding_t encoding = zk_encoding_of(*text, *size);
+    zk_buffer_t out = ZK_BUFFER_INIT;
+    bool is_escaped = false;
+    uint32_t point;
+
+    if (encoding == ZK_ENCODING_UTF16)
+        *size -= *size % 2; /* ignore half a unit, such as a line end that `echo` has appended */
+    if (encoding != ZK_ENCODING_PLAIN)
+        zk_decode_to_utf8(text, size, pool);
+    if (encoding != ZK_ENCODING_UTF16 || *size == 0)
+        return;
+    for (size_t at = 0; at < *size; is_escaped = point == '\\' && !is_escaped) {
+        at += zk_utf8_next(*text + at, *size - at, &point);
+        if (point >= 0x80 && is_escaped)
+            out.length--; /* \uXXXX brings its own backslash */
+        zk_properties_append(&out, point);
+    }
+    *size = zk_buffer_size(&out);
+    *text = apr_pstrmemdup(pool, (const char *)zk_buffer_bytes(&out), *size);
     zk_buffer_free(&out);
 }

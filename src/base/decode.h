@@ -18,6 +18,9 @@ typedef enum zk_encoding {
     ZK_ENCODING_UTF16   /* either byte order, with a mark or without one */
 } zk_encoding_t;
 
+/* The size of the UTF-8 byte-order mark at the start of the SIZE bytes of TEXT; 0 if there is none. */
+size_t zk_decode_mark_size(const char *text, size_t size);
+
 /* The encoding of the SIZE bytes of TEXT. */
 zk_encoding_t zk_encoding_of(const char *text, size_t size);
 

@@ -11,6 +11,7 @@
 #include <openssl/pem.h>
 #include <openssl/pkcs12.h>
 
+#include "base/decode.h"
 #include "base/file.h"
 #include "base/plat_certificates.h"
 #include "tls/jks.h"
@@ -68,9 +69,7 @@ static apr_status_t read_password(zk_tls_source_t *source, apr_pool_t *pool, zk_
     rv = zk_tls_file_read(&bytes, &size, path, PASSWORD_BYTES_MAX, pool);
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "%s: cannot read '%s'", source->password_key, path);
-    text = (const char *)bytes;
-    if (strncmp(text, "\xef\xbb\xbf", 3) == 0)
-        text += 3;
+    text = (const char *)bytes + zk_decode_mark_size((const char *)bytes, size);
     source->password = apr_pstrmemdup(pool, text, strcspn(text, "\r\n"));
     return APR_SUCCESS;
 }

@@ -16,6 +16,7 @@
 #include <apr_tables.h>
 
 #include "base/charset.h"
+#include "base/decode.h"
 #include "base/plat.h"
 #include "base/value.h"
 #include "client/path.h"
@@ -181,10 +182,8 @@ static bool next_dump(zk_cli_import_t *import, zk_export_line_t *dump, zk_str_t 
     *is_wrong = false;
     while (zk_cli_lines_next(&import->lines, line)) {
         size_t size = zk_str_size(*line);
-        size_t at = 0;
+        size_t at = import->lines.number == 1 ? zk_decode_mark_size(line->data, size) : 0;
 
-        if (import->lines.number == 1 && zk_str_starts_with(*line, "\xef\xbb\xbf"))
-            at = 3; /* skip a byte-order mark, as written by editors of Windows */
         while (at < size && strchr(" \t\r", line->data[at]) != NULL && line->data[at] != '\0')
             at++;
         if (at == size)

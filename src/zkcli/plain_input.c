@@ -168,7 +168,7 @@ static void run_line(zk_shell_t *shell, const char *line, input_encoding_t *enco
 
     if (*encoding == INPUT_UNKNOWN && !zk_charset_is_ascii(zk_str(line))) {
         *encoding = zk_charset_is_likely_utf8(zk_str(line)) ? INPUT_UTF8 : INPUT_CODE_PAGE;
-        line += strncmp(line, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
+        line += zk_decode_mark_size(line, strlen(line));
     }
     apr_pool_create_ex(&pool, NULL, zk_pool_abort, NULL);
     if (*encoding == INPUT_CODE_PAGE || !zk_utf8_is_valid(line, strlen(line)))

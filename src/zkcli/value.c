@@ -6,6 +6,7 @@
 #include <apr_strings.h>
 
 #include "base/base64.h"
+#include "base/decode.h"
 #include "base/plat.h"
 #include "zkcli/lines.h"
 #include "zkcli/print.h"
@@ -65,7 +66,7 @@ static zk_str_t unfold(zk_shell_t *shell, zk_str_t text)
     char *joined = zk_arena_calloc(shell->arena, zk_str_size(text) + 1, 1);
     size_t size = 0;
 
-    for (size_t at = zk_str_starts_with(text, "\xef\xbb\xbf") ? 3 : 0; at < zk_str_size(text); at++)
+    for (size_t at = zk_decode_mark_size(text.data, zk_str_size(text)); at < zk_str_size(text); at++)
         if (!apr_isspace(text.data[at]))
             joined[size++] = text.data[at];
     return zk_str_n(joined, size);

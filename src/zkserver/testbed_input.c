@@ -8,6 +8,7 @@
 #include <apr_thread_cond.h>
 #include <apr_thread_mutex.h>
 
+#include "base/decode.h"
 #include "base/plat_parent.h"
 
 enum { READ_BYTES = 1024 };
@@ -50,7 +51,7 @@ static void on_stop(void *baton, const char *reason)
 /* .NET may begin its output with a byte-order mark. */
 static void pass_on(const char *line, size_t length)
 {
-    size_t mark = length >= 3 && memcmp(line, "\xef\xbb\xbf", 3) == 0 && length <= ZK_TESTBED_LINE_BYTES_MAX ? 3 : 0;
+    size_t mark = length <= ZK_TESTBED_LINE_BYTES_MAX ? zk_decode_mark_size(line, length) : 0;
 
     apr_thread_mutex_lock(inbox.lock);
     while (inbox.line != NULL)
