@@ -5,6 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/hex.h"
+
 enum { FIELDS = 4, ESCAPE_BYTES = 4, NUMBERS_BYTES = 2 * 18 + 3 };
 
 typedef struct zk_writers_generation generation_t;
@@ -101,17 +103,16 @@ void zk_writers_add(zk_writers_t *writers, const zk_writer_t *writer, uint64_t m
 
 static bool read_number(zk_str_t text, int64_t *value)
 {
-    static const char digits[] = "0123456789abcdef";
     uint64_t number = 0;
 
     if (text.length < 3 || text.length > 18 || memcmp(text.data, "0x", 2) != 0)
         return false;
     for (int32_t i = 2; i < text.length; i++) {
-        const char *digit = memchr(digits, text.data[i], sizeof(digits) - 1);
+        const int digit = zk_hex_value(text.data[i]);
 
-        if (digit == NULL)
+        if (digit < 0 || (text.data[i] >= 'A' && text.data[i] <= 'F'))
             return false;
-        number = number << 4 | (uint64_t)(digit - digits);
+        number = number << 4 | (uint64_t)digit;
     }
     *value = (int64_t)number;
     return true;

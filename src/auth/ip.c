@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "auth/provider.h"
+#include "base/hex.h"
 
 #define V4_BYTES 4
 #define V6_BYTES 16
@@ -75,15 +76,6 @@ static bool parse_v4(zk_str_t text, uint8_t *bytes)
     return count == V4_BYTES;
 }
 
-static int hex_digit(char c)
-{
-    if (c >= '0' && c <= '9')
-        return c - '0';
-    if (c >= 'a' && c <= 'f')
-        return c - 'a' + 10;
-    return c >= 'A' && c <= 'F' ? c - 'A' + 10 : -1;
-}
-
 /* Groups of TEXT, which may be empty only as a whole, into GROUPS (room for V6_GROUPS); how many,
  * or -1. */
 static int parse_groups(zk_str_t text, uint16_t *groups)
@@ -100,7 +92,7 @@ static int parse_groups(zk_str_t text, uint16_t *groups)
         if (count == V6_GROUPS || part.length < 1 || part.length > 4)
             return -1;
         for (i = 0; i < part.length; i++) {
-            int digit = hex_digit(part.data[i]);
+            int digit = zk_hex_value(part.data[i]);
 
             if (digit < 0)
                 return -1;

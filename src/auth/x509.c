@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "auth/provider.h"
+#include "base/hex.h"
 
 /* The text that is left; each function below moves AT over what it has read. */
 typedef struct x509_text {
@@ -33,12 +34,7 @@ static bool is_digit(char c)
 
 static bool is_hex(char c)
 {
-    return is_digit(c) || (c >= 'a' && c <= 'f') || (c >= 'A' && c <= 'F');
-}
-
-static unsigned hex_value(char c)
-{
-    return is_digit(c) ? (unsigned)(c - '0') : (unsigned)((c | 0x20) - 'a' + 10);
+    return zk_hex_value(c) >= 0;
 }
 
 /* Is WORD, in capitals, the SIZE bytes of TEXT in any case? */
@@ -130,7 +126,7 @@ static bool read_hex(x509_text_t *text)
     bytes = (size_t)(text->at - begin) / 2;
     if ((text->at - begin) % 2 != 0 || bytes < head || !is_at_end(text))
         return false;
-    length = hex_value(begin[2]) << 4 | hex_value(begin[3]);
+    length = (size_t)(zk_hex_value(begin[2]) << 4 | zk_hex_value(begin[3]));
     if (length > 0x80) {
         size_t more = length & 0x7f;
         size_t i;
@@ -139,7 +135,7 @@ static bool read_hex(x509_text_t *text)
         if (more > 4 || bytes < head)
             return false;
         for (length = 0, i = 4; i < 4 + 2 * more; i++)
-            length = length << 4 | hex_value(begin[i]);
+            length = length << 4 | (size_t)zk_hex_value(begin[i]);
     }
     return length == bytes - head;
 }

@@ -24,6 +24,7 @@
 #include "base/buffer.h"
 #include "base/bytes.h"
 #include "base/decode.h"
+#include "base/hex.h"
 #include "base/map.h"
 #include "base/utf8.h"
 
@@ -115,17 +116,6 @@ static bool read_logical_line(scanner_t *scanner, zk_buffer_t *line, size_t *joi
     return zk_buffer_size(line) > 0;
 }
 
-static int hex_digit(char c)
-{
-    if (c >= '0' && c <= '9')
-        return c - '0';
-    if (c >= 'a' && c <= 'f')
-        return c - 'a' + 10;
-    if (c >= 'A' && c <= 'F')
-        return c - 'A' + 10;
-    return -1;
-}
-
 /* Append code point CODE as UTF-8, zero as C0 80. */
 static void append_utf8(zk_buffer_t *out, uint32_t code)
 {
@@ -180,7 +170,7 @@ static int32_t unicode_escape(const char *text, const char *end)
     if (end - text < 4)
         return -1;
     for (i = 0; i < 4; i++) {
-        int digit = hex_digit(text[i]);
+        int digit = zk_hex_value(text[i]);
 
         if (digit < 0)
             return -1;

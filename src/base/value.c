@@ -10,16 +10,12 @@
 #include <string.h>
 #include <apr_strings.h>
 
+#include "base/hex.h"
+
 static int digit_of(char c, int base)
 {
-    int digit = -1;
+    const int digit = zk_hex_value(c);
 
-    if (c >= '0' && c <= '9')
-        digit = c - '0';
-    else if (c >= 'a' && c <= 'f')
-        digit = c - 'a' + 10;
-    else if (c >= 'A' && c <= 'F')
-        digit = c - 'A' + 10;
     return digit < base ? digit : -1;
 }
 

@@ -6,6 +6,8 @@
 #include <apr_file_info.h>
 #include <apr_strings.h>
 
+#include "base/hex.h"
+
 static apr_status_t release(void *list)
 {
     zk_server_list_release(list);
@@ -31,13 +33,12 @@ static int64_t version_in_name(const char *path)
     const char *dot = strrchr(path, '.');
     int64_t version = 0;
 
-    if (dot == NULL || dot[1] == '\0' || strlen(dot + 1) > 16 ||
-        strspn(dot + 1, "0123456789abcdefABCDEF") != strlen(dot + 1))
+    if (dot == NULL || dot[1] == '\0' || strlen(dot + 1) > 16)
         return 0;
     for (dot++; *dot != '\0'; dot++) {
-        int digit = *dot <= '9' ? *dot - '0' : (*dot | 0x20) - 'a' + 10;
+        int digit = zk_hex_value(*dot);
 
-        if (version > (INT64_MAX >> 4))
+        if (digit < 0 || version > (INT64_MAX >> 4))
             return 0;
         version = version * 16 + digit;
     }

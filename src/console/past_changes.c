@@ -8,6 +8,7 @@
 #include <string.h>
 #include <apr_lib.h>
 
+#include "base/hex.h"
 #include "wire/opcode.h"
 
 enum { SKIPS_MAX = 3 }; /* logs may be purged between two requests */
@@ -20,7 +21,7 @@ const char *zk_console_read_hex(const char *text, int64_t *value)
     if (strncmp(text, "0x", 2) != 0)
         return NULL;
     for (text += 2; apr_isxdigit(*text) && digits < 16; text++, digits++)
-        number = number << 4 | (uint64_t)(apr_isdigit(*text) ? *text - '0' : apr_tolower(*text) - 'a' + 10);
+        number = number << 4 | (uint64_t)zk_hex_value(*text);
     *value = (int64_t)number;
     return digits > 0 ? text : NULL;
 }

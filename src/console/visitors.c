@@ -14,6 +14,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/hex.h"
 #include "wire/opcode.h"
 
 enum { KEY_BYTES = 16 };
@@ -44,8 +45,7 @@ static void make_key(char text[2 * KEY_BYTES + 1])
     uint8_t bytes[KEY_BYTES];
 
     ZK_ASSERT(plat_random_bytes(bytes, sizeof(bytes)) == APR_SUCCESS);
-    for (int i = 0; i < KEY_BYTES; i++)
-        snprintf(text + (size_t)2 * (size_t)i, 3, "%02x", bytes[i]);
+    zk_hex_write(text, bytes, sizeof(bytes));
 }
 
 static void free_visitor(zk_console_visitor_t *visitor)

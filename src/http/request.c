@@ -3,17 +3,10 @@
 
 #include <string.h>
 
+#include "base/hex.h"
 #include "base/utf8.h"
 
 /* ---- escapes ---- */
-
-static int hex_digit(char c)
-{
-    if (c >= '0' && c <= '9')
-        return c - '0';
-    c = (char)(c | 0x20);
-    return c >= 'a' && c <= 'f' ? c - 'a' + 10 : -1;
-}
 
 bool zk_http_decode(char *out, const char *text, size_t size, bool is_query)
 {
@@ -24,9 +17,9 @@ bool zk_http_decode(char *out, const char *text, size_t size, bool is_query)
             *out++ = text[i] == '+' && is_query ? ' ' : text[i];
             continue;
         }
-        if (size - i < 3 || hex_digit(text[i + 1]) < 0 || hex_digit(text[i + 2]) < 0)
+        if (size - i < 3 || zk_hex_value(text[i + 1]) < 0 || zk_hex_value(text[i + 2]) < 0)
             return false;
-        *out = (char)(hex_digit(text[i + 1]) * 16 + hex_digit(text[i + 2]));
+        *out = (char)(zk_hex_value(text[i + 1]) * 16 + zk_hex_value(text[i + 2]));
         if (*out++ == '\0')
             return false;
         i += 2;

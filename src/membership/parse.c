@@ -9,6 +9,7 @@
 #include <string.h>
 #include <apr_strings.h>
 
+#include "base/hex.h"
 #include "base/value.h"
 
 /* The most lines in the text of a list. */
@@ -132,21 +133,13 @@ static apr_status_t read_weight(list_reader_t *reader)
     return rv;
 }
 
-static int hex_value(char c)
-{
-    if (c >= '0' && c <= '9')
-        return c - '0';
-    c = (char)(c | 0x20);
-    return c >= 'a' && c <= 'f' ? c - 'a' + 10 : -1;
-}
-
 static apr_status_t read_version(list_reader_t *reader)
 {
     const char *at = reader->line->value;
 
     reader->version = 0;
     do {
-        int digit = hex_value(*at);
+        int digit = zk_hex_value(*at);
 
         if (digit < 0 || reader->version > (INT64_MAX >> 4))
             return zk_note(reader->note, ZK_E_CONFIG,

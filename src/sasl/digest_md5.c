@@ -12,6 +12,7 @@
  * Facts: RFC 2831; the JDK's com.sun.security.sasl.digest.DigestMD5Server and DigestMD5Base. */
 #include <string.h>
 
+#include "base/hex.h"
 #include "base/plat.h"
 #include "sasl/digest_text.h"
 #include "sasl/mechanism.h"
@@ -153,7 +154,7 @@ static apr_status_t step(zk_sasl_accept_t *accept, zk_str_t received, zk_note_t 
     rv = plat_random_bytes(bytes, sizeof(bytes));
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot make a nonce");
-    zk_digest_write_hex(login->nonce, bytes, sizeof(bytes));
+    zk_hex_write(login->nonce, bytes, sizeof(bytes));
     zk_buffer_printf(&accept->token, "realm=\"%s\",nonce=\"%s\",charset=utf-8,algorithm=md5-sess",
                      accept->acceptor->realm, login->nonce);
     return APR_SUCCESS;

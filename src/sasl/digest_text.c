@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "base/hex.h"
 #include "base/plat.h"
 #include "base/utf8.h"
 
@@ -15,17 +16,6 @@ static const char *const field_names[ZK_DIGEST_FIELDS] = {
     "qop",      "digest-uri", "response", "charset", "authzid"};
 
 /* ---- hashes ---- */
-
-void zk_digest_write_hex(char *out, const uint8_t *bytes, size_t size)
-{
-    static const char digits[] = "0123456789abcdef";
-
-    for (size_t i = 0; i < size; i++) {
-        out[2 * i] = digits[bytes[i] >> 4];
-        out[2 * i + 1] = digits[bytes[i] & 15];
-    }
-    out[2 * size] = '\0';
-}
 
 /* Hash TEXT and remove it. */
 static void hash(uint8_t out[PLAT_DIGEST_BYTES_MAX], zk_buffer_t *text)
@@ -86,12 +76,12 @@ void zk_digest_respond(char out[ZK_DIGEST_CHARS + 1], const zk_digest_t *answer,
         put(&text, fields[ZK_DIGEST_AUTHZID]);
     }
     hash(digest, &text);
-    zk_digest_write_hex(secret, digest, MD5_BYTES);
+    zk_hex_write(secret, digest, MD5_BYTES);
 
     zk_buffer_printf(&text, "%s:", method);
     put(&text, fields[ZK_DIGEST_URI]);
     hash(digest, &text);
-    zk_digest_write_hex(place, digest, MD5_BYTES);
+    zk_hex_write(place, digest, MD5_BYTES);
 
     zk_buffer_printf(&text, "%s:", secret);
     put(&text, fields[ZK_DIGEST_NONCE]);
@@ -99,7 +89,7 @@ void zk_digest_respond(char out[ZK_DIGEST_CHARS + 1], const zk_digest_t *answer,
     put(&text, fields[ZK_DIGEST_CNONCE]);
     zk_buffer_printf(&text, ":auth:%s", place);
     hash(digest, &text);
-    zk_digest_write_hex(out, digest, MD5_BYTES);
+    zk_hex_write(out, digest, MD5_BYTES);
     zk_buffer_free(&text);
 }
 

@@ -38,8 +38,6 @@ bool zk_digest_parse(zk_digest_t *answer, zk_str_t token);
 void zk_digest_respond(char out[ZK_DIGEST_CHARS + 1], const zk_digest_t *answer,
                        const char *password, const char *method);
 
-void zk_digest_write_hex(char *out, const uint8_t *bytes, size_t size);
-
 /* Is A the word B, which is in small letters, in any case? */
 bool zk_digest_same_letters(zk_str_t a, const char *b);
 

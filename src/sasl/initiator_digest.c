@@ -8,6 +8,7 @@
  * Facts: RFC 2831; the JDK's com.sun.security.sasl.digest.DigestMD5Client. */
 #include <string.h>
 
+#include "base/hex.h"
 #include "base/plat.h"
 #include "sasl/credentials.h"
 #include "sasl/digest_text.h"
@@ -79,7 +80,7 @@ static apr_status_t answer_challenge(digest_login_t *login, zk_digest_t *challen
 
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot make a nonce");
-    zk_digest_write_hex(cnonce, bytes, sizeof(bytes));
+    zk_hex_write(cnonce, bytes, sizeof(bytes));
     zk_buffer_printf(&uri, "%s/%s", initiator->service, login->host);
     if (zk_str_is_null(challenge->fields[ZK_DIGEST_REALM]))
         challenge->fields[ZK_DIGEST_REALM] = zk_str("");

@@ -9,6 +9,7 @@
 #include <apr_strings.h>
 #include <openssl/err.h>
 
+#include "base/hex.h"
 #include "base/value.h"
 #include "tls/context.h"
 #include "tls/signer.h"
@@ -83,7 +84,6 @@ typedef struct store_search {
 
 static bool has_thumbprint(const unsigned char *der, size_t size, const char *thumbprint)
 {
-    static const char hex[] = "0123456789ABCDEF";
     uint8_t digest[PLAT_DIGEST_BYTES_MAX];
     size_t length;
 
@@ -91,8 +91,7 @@ static bool has_thumbprint(const unsigned char *der, size_t size, const char *th
                          der, size, digest, &length) != APR_SUCCESS)
         return false;
     for (size_t i = 0; i < length; i++)
-        if (thumbprint[2 * i] != hex[digest[i] >> 4] ||
-            thumbprint[2 * i + 1] != hex[digest[i] & 15])
+        if (zk_hex_value(thumbprint[2 * i]) * 16 + zk_hex_value(thumbprint[2 * i + 1]) != digest[i])
             return false;
     return true;
 }

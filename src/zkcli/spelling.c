@@ -6,6 +6,7 @@
 #include <string.h>
 #include <apr_strings.h>
 
+#include "base/hex.h"
 #include "base/mask.h"
 #include "base/utf8.h"
 
@@ -53,19 +54,18 @@ void zk_cli_spell_path(zk_buffer_t *to, const char *path)
     }
 }
 
-/* Read DIGITS hexadecimal digits at TEXT; -1 if they are not such digits. */
+/* Read DIGITS lowercase hexadecimal digits at TEXT; -1 if they are not such digits. */
 static int32_t read_hex(const char *text, int digits)
 {
-    static const char figures[] = "0123456789abcdef";
     int32_t number = 0;
     int i;
 
     for (i = 0; i < digits; i++) {
-        const char *figure = text[i] != '\0' ? strchr(figures, text[i]) : NULL;
+        const int digit = zk_hex_value(text[i]);
 
-        if (figure == NULL)
+        if (digit < 0 || (text[i] >= 'A' && text[i] <= 'F'))
             return -1;
-        number = number * 16 + (int32_t)(figure - figures);
+        number = number * 16 + digit;
     }
     return number;
 }

@@ -12,6 +12,7 @@
 #include <apr_strings.h>
 
 #include "base/file.h"
+#include "base/hex.h"
 #include "base/plat.h"
 #include "base/plat_service.h"
 #include "base/value.h"
@@ -60,16 +61,14 @@ static apr_status_t make_credential(const char **credential, const zk_cluster_t 
 {
     const char *path = password_file(cluster, pool);
     unsigned char bytes[PASSWORD_BYTES];
-    const char *text = "super:";
+    char digits[2 * PASSWORD_BYTES + 1];
     apr_status_t rv = plat_random_bytes(bytes, sizeof(bytes));
-    size_t i;
 
-    for (i = 0; i < sizeof(bytes); i++)
-        text = apr_psprintf(pool, "%s%02x", text, bytes[i]);
-    *credential = text;
+    zk_hex_write(digits, bytes, sizeof(bytes));
+    *credential = apr_pstrcat(pool, "super:", digits, NULL);
     if (rv != APR_SUCCESS)
         return zk_note(note, rv, "cannot generate a password for '%s'", path);
-    return zk_file_write(path, zk_str(text), ZK_FILE_EXCLUSIVE | ZK_FILE_PRIVATE, pool, note);
+    return zk_file_write(path, zk_str(*credential), ZK_FILE_EXCLUSIVE | ZK_FILE_PRIVATE, pool, note);
 }
 
 /* A second line in that file says that the servers have new configurations, and that some may not have

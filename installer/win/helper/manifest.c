@@ -6,6 +6,7 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/hex.h"
 #include "base/plat.h"
 
 enum { DIGEST_CHARS = 64, FILE_BYTES_MAX = 256 * 1024 * 1024 };
@@ -36,7 +37,6 @@ apr_status_t manifest_load(char **bytes, apr_size_t *size, const char *path, apr
 apr_status_t manifest_digest(const char **digest, const char *path, apr_pool_t *pool,
                              zk_note_t *note)
 {
-    static const char hex[] = "0123456789abcdef";
     uint8_t binary[PLAT_DIGEST_BYTES_MAX];
     apr_size_t size = 0;
     size_t length = 0;
@@ -44,7 +44,6 @@ apr_status_t manifest_digest(const char **digest, const char *path, apr_pool_t *
     apr_status_t rv;
     char *text;
     char *bytes;
-    size_t i;
 
     apr_pool_create_ex(&scratch, pool, zk_pool_abort, NULL);
     rv = manifest_load(&bytes, &size, path, scratch, note);
@@ -57,10 +56,7 @@ apr_status_t manifest_digest(const char **digest, const char *path, apr_pool_t *
     if (rv != APR_SUCCESS)
         return rv;
     text = apr_pcalloc(pool, DIGEST_CHARS + 1);
-    for (i = 0; i < length; i++) {
-        text[2 * i] = hex[binary[i] >> 4];
-        text[2 * i + 1] = hex[binary[i] & 15];
-    }
+    zk_hex_write(text, binary, length);
     *digest = text;
     return APR_SUCCESS;
 }
