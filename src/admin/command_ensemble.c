@@ -8,14 +8,13 @@
 #include <stdio.h>
 #include <string.h>
 
-#define IS_IPV6(host) (strchr((host), ':') != NULL)
+#include "base/host.h"
 
 static void write_address(zk_json_writer_t *json, const char *key, const char *host, int32_t port)
 {
-    char text[300];
+    char text[ZK_HOST_PORT_BYTES];
 
-    snprintf(text, sizeof(text), IS_IPV6(host) ? "[%s]:%" PRId32 : "%s:%" PRId32, host, port);
-    zk_json_text(json, key, text);
+    zk_json_text(json, key, zk_host_write(text, sizeof(text), zk_str(host), port));
 }
 
 static int32_t port_of(const zk_member_address_t *address, bool is_election)
@@ -56,10 +55,9 @@ bool zk_command_observer_connection_stat_reset(zk_command_t *command, const zk_a
 static void write_observer(zk_json_writer_t *json, const zk_zab_observer_t *observer,
                            const zk_admin_observer_t *view)
 {
-    char address[100];
+    char address[ZK_HOST_PORT_BYTES] = "/";
 
-    snprintf(address, sizeof(address), IS_IPV6(view->ip) ? "/[%s]:%u" : "/%s:%u", view->ip,
-             (unsigned)view->port);
+    zk_host_write(address + 1, sizeof(address) - 1, zk_str(view->ip), view->port);
     zk_json_open_object(json, NULL);
     zk_json_text(json, "remote_socket_address", address);
     zk_json_integer(json, "sid", observer->sid);

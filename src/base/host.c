@@ -4,6 +4,7 @@
 #include "base/host.h"
 
 #include <stdint.h>
+#include <stdio.h>
 #include <string.h>
 #include <apr_network_io.h>
 #include <apr_strings.h>
@@ -58,6 +59,22 @@ const char *zk_host_in_full(const char *host, apr_pool_t *pool)
 #else
     return host;
 #endif
+}
+
+const char *zk_host_write(char *to, size_t size, zk_str_t host, int32_t port)
+{
+    const char *name = host.length > 0 ? host.data : "";
+    const size_t length = zk_str_size(host);
+
+    snprintf(to, size, memchr(name, ':', length) != NULL ? "[%.*s]:%d" : "%.*s:%d", (int)length, name, (int)port);
+    return to;
+}
+
+const char *zk_host_with_port(const char *host, int32_t port, apr_pool_t *pool)
+{
+    const size_t size = strlen(host) + sizeof("[]:-2147483648");
+
+    return zk_host_write(apr_palloc(pool, size), size, zk_str(host), port);
 }
 
 bool zk_host_is_numeric(const char *host)

@@ -186,8 +186,7 @@ static const char *describe_superuser(const zk_config_t *config, apr_pool_t *poo
         host = "localhost";
     return apr_psprintf(pool, "log in as super, with the password that `zkserver password %s` prints on this server's "
                               "machine",
-                        port > 0 ? apr_psprintf(pool, strchr(host, ':') != NULL ? "[%s]:%d" : "%s:%d", host, (int)port)
-                                 : "CONFIG");
+                        port > 0 ? zk_host_with_port(host, port, pool) : "CONFIG");
 }
 
 apr_status_t zk_console_create(zk_console_t **made, const zk_config_t *config,

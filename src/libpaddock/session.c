@@ -9,6 +9,7 @@
 #include <zookeeper/zookeeper_log.h>
 
 #include "base/compiler.h"
+#include "base/host.h"
 #include "client/path.h"
 #include "wire/code.h"
 #include "wire/opcode.h"
@@ -485,7 +486,6 @@ static void publish(zhandle_t *zh)
 {
     const zk_host_t *host = zk_client_server(zh->client);
     apr_sockaddr_t *address = zk_client_address(zh->client);
-    bool is_ipv6 = host != NULL && strchr(host->name, ':') != NULL;
     clientid_t id;
 
     zk_api_lock(zh);
@@ -498,8 +498,7 @@ static void publish(zhandle_t *zh)
         zh->client_id = id;
     zh->timeout_ms = zk_client_timeout_ms(zh->client);
     if (host != NULL)
-        snprintf(zh->server, sizeof(zh->server), is_ipv6 ? "[%s]:%u" : "%s:%u", host->name,
-                 (unsigned)host->port);
+        zk_host_write(zh->server, sizeof(zh->server), zk_str(host->name), host->port);
     zh->address_bytes = 0;
     if (address != NULL && (size_t)address->salen <= sizeof(zh->address)) {
         memcpy(&zh->address, &address->sa, (size_t)address->salen);

@@ -24,11 +24,6 @@ static uint32_t bucket_of(int64_t sid, uint32_t buckets)
     return (hash ^ hash >> 16) & (buckets - 1);
 }
 
-static void print_host(zk_buffer_t *out, const char *host)
-{
-    zk_buffer_printf(out, strchr(host, ':') != NULL ? "[%s]" : "%s", host);
-}
-
 static void print_addresses(zk_buffer_t *out, const zk_member_t *member, apr_pool_t *pool)
 {
     size_t size = (size_t)member->addresses_count * sizeof(zk_member_address_t);
@@ -44,21 +39,16 @@ static void print_addresses(zk_buffer_t *out, const zk_member_t *member, apr_poo
         sorted[at] = address;
     }
     for (i = 0; i < member->addresses_count; i++) {
-        zk_buffer_printf(out, "%s", i > 0 ? "|" : "");
-        print_host(out, sorted[i].host);
-        zk_buffer_printf(out, ":%u:%u", (unsigned)sorted[i].quorum_port,
-                         (unsigned)sorted[i].election_port);
+        const char *address = zk_host_with_port(sorted[i].host, sorted[i].quorum_port, pool);
+
+        zk_buffer_printf(out, "%s%s:%u", i > 0 ? "|" : "", address, (unsigned)sorted[i].election_port);
     }
 }
 
 /* A semicolon, and the address for clients unless HOST is NULL. */
 static void print_client(zk_buffer_t *out, const char *host, int32_t port, apr_pool_t *pool)
 {
-    zk_buffer_printf(out, ";");
-    if (host == NULL)
-        return;
-    print_host(out, zk_host_in_full(host, pool));
-    zk_buffer_printf(out, ":%" PRId32, port);
+    zk_buffer_printf(out, ";%s", host != NULL ? zk_host_with_port(zk_host_in_full(host, pool), port, pool) : "");
 }
 
 static void print_member(zk_buffer_t *out, const zk_member_t *member, apr_pool_t *pool)

@@ -30,14 +30,13 @@ int zk_endpoints_of(const zk_peers_t *peers, zk_endpoint_t to[ZK_PEER_ADDRESSES_
 const char *zk_endpoint_show(char text[ZK_PEER_SHOWN_BYTES], const char *host, const char *ip,
                              uint16_t port)
 {
-    if (strchr(host, ':') != NULL)
-        snprintf(text, ZK_PEER_SHOWN_BYTES, "/[%s]:%u", host, (unsigned)port);
-    else if (zk_host_is_numeric(host))
-        snprintf(text, ZK_PEER_SHOWN_BYTES, "/%s:%u", host, (unsigned)port);
+    char address[ZK_HOST_PORT_BYTES];
+
+    if (zk_host_is_numeric(host))
+        snprintf(text, ZK_PEER_SHOWN_BYTES, "/%s", zk_host_write(address, sizeof(address), zk_str(host), port));
     else if (ip == NULL || ip[0] == '\0')
         snprintf(text, ZK_PEER_SHOWN_BYTES, "%s/<unresolved>:%u", host, (unsigned)port);
     else
-        snprintf(text, ZK_PEER_SHOWN_BYTES, strchr(ip, ':') != NULL ? "%s/[%s]:%u" : "%s/%s:%u",
-                 host, ip, (unsigned)port);
+        snprintf(text, ZK_PEER_SHOWN_BYTES, "%s/%s", host, zk_host_write(address, sizeof(address), zk_str(ip), port));
     return text;
 }

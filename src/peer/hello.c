@@ -23,6 +23,7 @@ enum { FIXED_BYTES = 20 };
 void zk_hello_write(zk_buffer_t *out, int64_t sid, const zk_member_address_t *addresses, int count,
                     bool multi_address)
 {
+    char text[ZK_HOST_PORT_BYTES];
     size_t length_at;
     int i;
 
@@ -31,8 +32,8 @@ void zk_hello_write(zk_buffer_t *out, int64_t sid, const zk_member_address_t *ad
     length_at = zk_buffer_size(out);
     zk_write_int(out, 0);
     for (i = 0; i < (multi_address ? count : 1); i++)
-        zk_buffer_printf(out, strchr(addresses[i].host, ':') != NULL ? "%s[%s]:%u" : "%s%s:%u",
-                         i > 0 ? "|" : "", addresses[i].host, (unsigned)addresses[i].election_port);
+        zk_buffer_printf(out, "%s%s", i > 0 ? "|" : "",
+                         zk_host_write(text, sizeof(text), zk_str(addresses[i].host), addresses[i].election_port));
     zk_put_u32(zk_buffer_bytes(out) + length_at,
                (uint32_t)(zk_buffer_size(out) - length_at - sizeof(int32_t)));
 }

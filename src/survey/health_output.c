@@ -4,6 +4,8 @@
 #include <apr_strings.h>
 #include <apr_time.h>
 
+#include "base/host.h"
+
 enum { REASON_COLUMN = 3, BASIC_COLUMNS = 6, COLUMNS = 10 };
 
 static const char *const level_names[] = {"note", "unknown", "warning", "critical"};
@@ -15,9 +17,7 @@ static const char *status_name(zk_health_level_t level)
 
 static const char *address_of(const zk_health_member_t *item, apr_pool_t *pool)
 {
-    if (item->port == 0)
-        return item->host;
-    return apr_psprintf(pool, strchr(item->host, ':') != NULL ? "[%s]:%d" : "%s:%d", item->host, (int)item->port);
+    return item->port == 0 ? item->host : zk_host_with_port(item->host, item->port, pool);
 }
 
 /* ---- text ---- */

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <apr_strings.h>
 
+#include "base/host.h"
 #include "base/log.h"
 #include "cli/table.h"
 #include "client/requests.h"
@@ -110,10 +111,7 @@ static bool is_connected(const zk_survey_session_t *session)
 
 static const char *address_of(zk_shell_t *shell, const zk_session_row_t *row)
 {
-    bool is_v6 = memchr(row->address.data, ':', zk_str_size(row->address)) != NULL;
-
-    return apr_psprintf(shell->scratch, is_v6 ? "[%.*s]:%d" : "%.*s:%d", (int)row->address.length, row->address.data,
-                        (int)row->port);
+    return zk_host_write(apr_palloc(shell->scratch, ZK_HOST_PORT_BYTES), ZK_HOST_PORT_BYTES, row->address, row->port);
 }
 
 /* The cells address, identity and server of SESSION, which may be NULL. */

@@ -4,6 +4,7 @@
  * connection: an incident is when connections get lost. */
 #include <inttypes.h>
 
+#include "base/host.h"
 #include "base/plat.h"
 #include "base/plat_terminal.h"
 #include "cli/table.h"
@@ -68,6 +69,7 @@ static void add_client(zk_table_t *table, const zk_top_client_t *client, int64_t
 {
     int length = (int)zk_str_size(client->address);
     const char *address = length > 0 ? client->address.data : "";
+    char text[ZK_HOST_PORT_BYTES];
 
     if (client->session != 0)
         zk_table_printf(table, "0x%" PRIx64, (uint64_t)client->session);
@@ -76,8 +78,7 @@ static void add_client(zk_table_t *table, const zk_top_client_t *client, int64_t
     if (client->port == 0)
         zk_table_printf(table, "%.*s (closed)", length, address);
     else
-        zk_table_printf(table, memchr(address, ':', (size_t)length) != NULL ? "[%.*s]:%d" : "%.*s:%d", length, address,
-                        (int)client->port);
+        zk_table_printf(table, "%s", zk_host_write(text, sizeof(text), client->address, client->port));
     zk_table_text(table, client->identity);
     if (server != ZK_TOP_SEVERAL_SERVERS)
         zk_table_number(table, server);

@@ -34,12 +34,6 @@ const char *zk_joiner_client_host(const char *host)
     return host == NULL || *host == '\0' || zk_host_is_wildcard(host) ? NULL : host;
 }
 
-/* HOST with a colon after it, as it stands before a port. */
-static const char *before_port(const char *host, apr_pool_t *pool)
-{
-    return apr_psprintf(pool, strchr(host, ':') != NULL ? "[%s]:" : "%s:", host);
-}
-
 void zk_joiner_take_ports(zk_joiner_t *joiner, const zk_member_t *member)
 {
     joiner->secure_host = zk_joiner_client_host(member->secure_host);
@@ -52,12 +46,12 @@ void zk_joiner_take_ports(zk_joiner_t *joiner, const zk_member_t *member)
 
 static const char *client_part(const char *host, int32_t port, apr_pool_t *pool)
 {
-    return apr_psprintf(pool, ";%s%d", host != NULL ? before_port(host, pool) : "", port);
+    return apr_psprintf(pool, ";%s", host != NULL ? zk_host_with_port(host, port, pool) : apr_itoa(pool, port));
 }
 
 static char *line_with_ports(const zk_joiner_t *joiner, bool is_observer, apr_pool_t *pool)
 {
-    return apr_psprintf(pool, "%s%d:%d:%s%s%s", before_port(joiner->host, pool), joiner->quorum_port,
+    return apr_psprintf(pool, "%s:%d:%s%s%s", zk_host_with_port(joiner->host, joiner->quorum_port, pool),
                         joiner->election_port, is_observer ? "observer" : "participant",
                         joiner->client_port >= 0 ? client_part(joiner->client_host, joiner->client_port, pool) : ";",
                         joiner->secure_port > 0 ? client_part(joiner->secure_host, joiner->secure_port, pool) : "");

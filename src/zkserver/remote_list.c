@@ -5,6 +5,7 @@
 #include <apr_strings.h>
 
 #include "auth/scheme.h"
+#include "base/host.h"
 #include "base/log.h"
 #include "base/plat.h"
 #include "cli/output.h"
@@ -415,8 +416,7 @@ const char *zk_remote_list_others(const zk_server_list_t *list, int64_t sid, int
         }
         if (member->sid == sid || own_port == 0)
             continue;
-        text = apr_psprintf(pool, strchr(host, ':') != NULL ? "%s%s[%s]:%d" : "%s%s%s:%d", text,
-                            *text != '\0' ? "," : "", host, own_port);
+        text = apr_pstrcat(pool, text, *text != '\0' ? "," : "", zk_host_with_port(host, own_port, pool), NULL);
     }
     return text;
 }

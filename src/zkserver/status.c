@@ -344,7 +344,7 @@ apr_status_t zk_verb_find_own(const char **connect, const zk_layer_t **layer, co
     if (!find_port(&quiet, &port, instance) || strcmp(port.number, "0") == 0)
         return zk_note(note, ZK_E_CONFIG, "no client port in %s", instance->config_file);
     host = reachable(port.host, pool);
-    *connect = apr_psprintf(pool, strchr(host, ':') != NULL ? "[%s]:%s" : "%s:%s", host, port.number);
+    *connect = zk_host_with_port(host, (int32_t)apr_atoi64(port.number), pool);
     rv = open_layer(&port, instance, pool, note);
     *layer = port.layer;
     return rv;

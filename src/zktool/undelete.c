@@ -42,7 +42,7 @@ static const char *find_server(const char *path, bool wants_tls, apr_pool_t *poo
     if (host == NULL || zk_host_is_wildcard(host))
         host = "localhost";
     host = zk_host_plain(host, pool);
-    return port > 0 ? apr_psprintf(pool, strchr(host, ':') != NULL ? "[%s]:%d" : "%s:%d", host, (int)port) : NULL;
+    return port > 0 ? zk_host_with_port(host, port, pool) : NULL;
 }
 
 static void print_deletes(FILE *to, const char *title, const zk_delete_run_t *run)

@@ -58,7 +58,18 @@ static void all_forms_that_mean_every_address_are_recognised(void)
     CU_ASSERT_FALSE(zk_host_is_wildcard("0"));
 }
 
+static void only_an_ipv6_address_gets_brackets_before_its_port(void)
+{
+    char text[ZK_HOST_PORT_BYTES];
+
+    CU_ASSERT_STRING_EQUAL(zk_host_with_port("zk1", 2181, zk_test_pool()), "zk1:2181");
+    CU_ASSERT_STRING_EQUAL(zk_host_with_port("fe80::1%eth0", 65535, zk_test_pool()), "[fe80::1%eth0]:65535");
+    CU_ASSERT_STRING_EQUAL(zk_host_write(text, sizeof(text), zk_str_n("zk1:9", 3), 1), "zk1:1");
+    CU_ASSERT_STRING_EQUAL(zk_host_write(text, sizeof(text), ZK_STR_NULL, 0), ":0");
+}
+
 static const zk_test_t tests[] = {
+    {"only an IPv6 address gets brackets before its port", only_an_ipv6_address_gets_brackets_before_its_port},
     {"brackets are removed", brackets_are_removed},
     {"only link-local addresses keep their zone", only_link_local_addresses_keep_their_zone},
     {"IPv6 addresses are distinguished from names", ipv6_addresses_are_distinguished_from_names},
