@@ -141,14 +141,12 @@ static bool is_unlike_latin1(const char *raw)
     return run == 4;
 }
 
-/* RAW as UTF-8, from its most likely encoding. */
+/* RAW as UTF-8; NULL if it is not in UTF-8, the code page of Windows or ISO-8859-1. */
 static const char *decode(const char *raw, apr_pool_t *pool)
 {
     const char *text = zk_charset_is_likely_utf8(zk_str(raw)) ? raw : plat_code_page_text(raw, pool);
 
-    if (text == NULL && is_unlike_latin1(raw))
-        text = from_gbk(raw, pool);
-    return text != NULL ? text : from_latin1(raw, pool);
+    return text != NULL || is_unlike_latin1(raw) ? text : from_latin1(raw, pool);
 }
 
 /* The name under which a JVM without a locale creates PATH on Unix. */
@@ -211,7 +209,8 @@ static path_use_t find_use(const char *key, const char *path, const char *home, 
 
 /* Choose the reading with the strongest sign of use.  Among directories with data Java's wins, because earlier releases
  * used it; but an existing key or password file is never overridden.  Those releases rejected single separators, where
- * Java's reading depends on its working directory: see path.c. */
+ * Java's reading depends on its working directory: see path.c.  NULL if there is no typed reading and no other one is
+ * in use. */
 static const char *choose(const zk_path_reading_t *reading, const char *key, const char *raw, const char *home,
                           apr_pool_t *pool)
 {
@@ -241,13 +240,17 @@ zk_path_reading_t zk_config_read_path(const char *key, const char *raw, const ch
     zk_path_reading_t reading = {.java = unescape(raw, pool), .typed = read_typed(text, pool)};
 
     ZK_ASSERT(reading.java != NULL);
-    if (reading.typed == NULL)
+    if (reading.typed == NULL && text != NULL)
         reading.typed = reading.java;
     reading.has_single_separators = zk_config_is_windows_path(raw) && contains(raw, is_separator);
-    reading.is_ambiguous = reading.has_single_separators && contains(text, is_code);
-    reading.chosen = zk_charset_is_ascii(zk_str(raw)) && strcmp(reading.typed, reading.java) == 0
-                         ? reading.java
-                         : choose(&reading, key, raw, home, pool);
+    reading.is_ambiguous = reading.has_single_separators && contains(text != NULL ? text : raw, is_code);
+    if (zk_charset_is_ascii(zk_str(raw)) && reading.typed != NULL && strcmp(reading.typed, reading.java) == 0)
+        reading.chosen = reading.java;
+    else
+        reading.chosen = choose(&reading, key, raw, home, pool);
+    reading.is_undecodable = reading.chosen == NULL;
+    if (reading.typed == NULL)
+        reading.typed = reading.chosen = reading.is_undecodable ? reading.java : reading.chosen;
     return reading;
 }
 

@@ -21,6 +21,7 @@ typedef struct zk_path_reading {
     const char *chosen; /* `typed`, unless the files are under another reading */
     bool has_single_separators; /* it starts with a drive or a backslash, and has single backslashes */
     bool is_ambiguous;          /* a backslash may be a separator or start \uXXXX */
+    bool is_undecodable;        /* its encoding is unknown, and no reading of it is in use */
 } zk_path_reading_t;
 
 bool zk_config_is_path(const char *key);

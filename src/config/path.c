@@ -179,6 +179,8 @@ static apr_status_t check_spelling(zk_config_t *config, const char *value, const
     if (reading.is_ambiguous)
         return zk_config_refuse(place, note, "'%s' has both single backslashes and \\uXXXX; separate its parts with /",
                                 place->raw);
+    if (reading.is_undecodable)
+        return zk_config_refuse(place, note, "the path is not valid UTF-8; save the file as UTF-8");
     say_reading(config, &reading, place);
     say_decoration(config, value, place);
     return check_java_data(config, &reading, place, note);

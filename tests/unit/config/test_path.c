@@ -12,6 +12,7 @@
 
 #define DATA_UTF8 "\xe6\x95\xb0\xe6\x8d\xae"
 #define DATA_GBK "\xca\xfd\xbe\xdd"
+#define DATA_GBK_GARBLED "\xc3\x8a\xc3\xbd\xc2\xbe\xc3\x9d"
 #define ZOE "zo\xc3\xab"
 #define ZOE_GARBLED "zo\xc3\x83\xc2\xab"
 
@@ -94,14 +95,24 @@ static void non_ascii_characters_are_read_as_typed(void)
 {
     check_reading("dataDir", "/" DATA_UTF8 "/\xf0\x9f\x98\x80", "/" DATA_UTF8 "/\xf0\x9f\x98\x80");
     CU_ASSERT_EQUAL(config_logged(ZK_LOG_WARN, "write '/\\u6570\\u636e/\\ud83d\\ude00'"), 1);
-    if (plat_code_page_text("", zk_test_pool()) == NULL) {
-        check_reading("dataDir", "/gr\xf6\xdft", "/gr\xc3\xb6\xc3\x9ft");
-        if (plat_gbk_decode(0xcafd) != 0)
-            check_reading("dataDir", "/" DATA_GBK, "/" DATA_UTF8);
-    }
     config_accepted("dataLogDir=/srv/zo\\u00eb");
     CU_ASSERT_STRING_EQUAL(config->data_log_dir, "/srv/zo\xc3\xab");
     CU_ASSERT_EQUAL(config_warnings(), 0);
+}
+
+static void a_gbk_path_is_accepted_only_if_it_is_in_use(void)
+{
+    if (plat_code_page_text("", zk_test_pool()) != NULL)
+        return;
+    config_refused("dataDir=/" DATA_GBK, "key 'dataDir'", "save the file as UTF-8");
+    check_reading("dataDir", "/gr\xf6\xdft", "/gr\xc3\xb6\xc3\x9ft");
+    make_directory("java/" DATA_GBK_GARBLED "/version-2");
+    zk_test_write_text(zk_test_path("java/" DATA_GBK_GARBLED "/version-2/log.1"), "");
+    check_reading("dataDir", zk_test_path("java/" DATA_GBK), zk_test_path("java/" DATA_GBK_GARBLED));
+    make_directory(DATA_UTF8 "/version-2");
+    zk_test_write_text(zk_test_path(DATA_UTF8 "/version-2/log.1"), "");
+    if (plat_gbk_decode(0xcafd) != 0)
+        check_reading("dataDir", zk_test_path(DATA_GBK), zk_test_path(DATA_UTF8));
 }
 
 static void comments_and_quotes_in_a_path_cause_a_warning(void)
@@ -170,6 +181,7 @@ static const zk_test_t tests[] = {
     {"a correct path is not changed", a_correct_path_is_not_changed},
     {"existing data keeps its garbled directory", existing_data_keeps_its_garbled_directory},
     {"non-ASCII characters are read as typed", non_ascii_characters_are_read_as_typed},
+    {"a GBK path is accepted only if it is in use", a_gbk_path_is_accepted_only_if_it_is_in_use},
     {"comments and quotes in a path cause a warning",
      comments_and_quotes_in_a_path_cause_a_warning},
     {"pasted text in a path is kept and reported", pasted_text_in_a_path_is_kept_and_reported},
