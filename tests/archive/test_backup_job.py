@@ -198,7 +198,7 @@ def test_a_member_that_needs_long_for_its_snapshot_is_not_given_up(build, ours, 
 
 @pytest.mark.builds('native', 'address')
 def test_a_member_whose_request_was_cancelled_is_asked_again(build, ours, out):
-    """Both members are slow. The first one then begins to send, and breaks off."""
+    """Both members are slow. When the first one is asked again, it begins to send and breaks off."""
     first, second = Server(ours), Server(ours)
     disks, chosen = [Disk(first), Disk(second)], []
     for disk, member in zip(disks, (first, second)):
