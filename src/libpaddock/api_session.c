@@ -113,6 +113,7 @@ zhandle_t *zk_api_create(const zk_api_target_t *target, watcher_fn fn, void *con
     zh = make_handle(pool, fn, target->timeout_ms, context, target->flags, log);
     zk_api_say_begin(zh, target->host, target->clientid, target->flags);
     if (!make_client(zh, target)) {
+        apr_pool_destroy(zh->waiters_pool);
         zk_free(zh);
         apr_pool_destroy(pool);
         free_target(target);
