@@ -40,7 +40,8 @@ def test_a_required_login_does_not_apply(ours):
     server = Server(ours, LOGIN).start()
     assert 'is drained' in ask(server, 'drain', '--force', code=0)
     assert 'is drained' in ask(server, 'health', code=None)
-    assert 'serves only clients that log in' in run(*command_of(ours), 'undrain', server.address, merged=True, code=3).stdout
+    run(*command_of(ours), 'undrain', server.address)
+    assert 'is drained' not in ask(server, 'health', code=None)
     assert not list(Path(server.data_dir).rglob('*permit*'))
     server.stop()
     assert ' ERROR ' not in server.log()
