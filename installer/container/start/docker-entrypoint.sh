@@ -32,6 +32,8 @@ own_folders() {
         [[ -z $folder ]] || { mkdir -p "$folder" && find "$folder/" ! -user $user -exec chown -h $user {} +; } ||
             warn "$folder cannot be given to the user $user"
     done
+    # In a sticky directory, even root may follow only the links of that directory's owner (fs.protected_symlinks).
+    [[ ! -k /conf || ! -w /conf ]] || chown $user /conf || true
 }
 
 # Sets `config` to the file that the COMMAND will read, and `spare` if that is ours, beside the data.

@@ -8,16 +8,16 @@ if [ "$ZOOCFGDIR" = /conf ] && [ ! -e /conf/zoo.cfg ] && [ -e /opt/bitnami/zooke
     export ZOOCFGDIR=/opt/bitnami/zookeeper/conf # chosen by /run.sh
 fi
 paddock_written=$ZOOCFGDIR
-if [ -z "${ZOOCFG:-}" ] && [ ! -e "$ZOOCFGDIR/zoo.cfg" ]; then
+if [ -z "${ZOOCFG:-}" ] && [ -L "$ZOOCFGDIR/zoo.cfg" ]; then
+    paddock_target=$(readlink "$ZOOCFGDIR/zoo.cfg")
+    case $paddock_target in */paddock-conf/zoo.cfg) export ZOOCFG="$paddock_target" ;; esac
+elif [ -z "${ZOOCFG:-}" ] && [ ! -e "$ZOOCFGDIR/zoo.cfg" ]; then
     for paddock_data in /var/lib/zookeeper/data /bitnami/zookeeper/data "${ZOO_DATA_DIR:-/data}"; do
         if [ -e "$paddock_data/paddock-conf/zoo.cfg" ]; then
             paddock_written=$paddock_data/paddock-conf
             export ZOOCFG="$paddock_written/zoo.cfg"
         fi
     done
-elif [ -z "${ZOOCFG:-}" ] && [ -L "$ZOOCFGDIR/zoo.cfg" ]; then
-    paddock_target=$(readlink "$ZOOCFGDIR/zoo.cfg")
-    case $paddock_target in */paddock-conf/zoo.cfg) export ZOOCFG="$paddock_target" ;; esac
 fi
 paddock_login=$paddock_written/client-of-variables.jaas
 [ ! -r "$paddock_login" ] ||
