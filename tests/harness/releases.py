@@ -77,12 +77,22 @@ def paddock_image(commit):
     return folder, next(folder.glob('build-image/paddock-*-image-*.tar'))
 
 
+def paddock_debs(commit):
+    """The Debian packages of an earlier Paddock release, by their names."""
+    folder = Path(options.ROOT, 'build-test', 'debs-' + commit)
+    with once.is_missing(folder) as is_missing:
+        if is_missing:
+            _unpack(commit, folder)
+            run('installer/deb/build.sh', cwd=folder, env={**os.environ, 'DEB_CFLAGS_SET': '-O1'}, seconds=900)
+    return {path.name.split('_')[0]: path for path in folder.glob('build-deb/*.deb')}
+
+
 def paddock_server(commit):
-    """The server of an earlier Paddock release, built from the history of this clone."""
+    """The server of an earlier Paddock release, built from the history of this clone. Its zkcli is beside it."""
     folder = Path(options.ROOT, 'build-test', 'release-' + commit)
     with once.is_missing(folder) as is_missing:
         if is_missing:
             _unpack(commit, folder)
             run('cmake', '-G', 'Ninja', '-B', 'build', '-DCMAKE_BUILD_TYPE=None', '-DZK_TESTS=OFF', cwd=folder)
-            run('cmake', '--build', 'build', '--target', 'zkserver', cwd=folder, seconds=900)
+            run('cmake', '--build', 'build', '--target', 'zkserver', 'zkcli', cwd=folder, seconds=900)
     return str(folder / 'build/bin/zkserver')

@@ -337,6 +337,10 @@ class Kubelet(threading.Thread):
             'addresses': [{'type': 'InternalIP', 'address': API}],
             'daemonEndpoints': {'kubeletEndpoint': {'Port': logs.server_address[1]}}}})
 
+    def use_programs(self, directory):
+        """Containers that start from now on have the programs of DIRECTORY."""
+        self.image[1] = directory
+
     def _make_root(self, build):
         self.root = self.home / 'root'
         for name in ('etc/ssl/certs', 'proc', 'dev', PROGRAMS[1:]):

@@ -63,8 +63,8 @@ class Release:
     def __getitem__(self, ordinal):
         return self.kubelet.pods['%s-%d' % (SET, ordinal)]
 
-    def helm(self, verb, *words):
-        return self.cluster.run('helm', verb, 'zk', CHART, '-n', self.namespace, '-f', self.values_file, *words)
+    def helm(self, verb, *words, chart=CHART):
+        return self.cluster.run('helm', verb, 'zk', chart, '-n', self.namespace, '-f', self.values_file, *words)
 
     def kubectl(self, *words, **arguments):
         return self.cluster.run('kubectl', '-n', self.namespace, *words, **arguments).stdout

@@ -10,12 +10,13 @@ import pytest
 import yaml
 
 from applications.curator_client import Curator, tls_options
-from harness import web
+from harness import releases, web
 from harness.network import is_listening
 from harness.server import role_at
 from harness.waiting import let_pass, wait_for, wait_for_value
 from kubernetes.cluster import CHART, Cluster
 from kubernetes.release import SET, Release, Secret
+from promises.tables import RELEASE
 
 pytestmark = [pytest.mark.long, pytest.mark.root, pytest.mark.timeout(3600)]
 FOUNDS = 'this server founds the ensemble'
@@ -130,6 +131,23 @@ def test_scaling_and_a_rolling_update_lose_no_write_and_no_session(release):
     release.settle(3)
     release.check(load)
     assert_one_ensemble(release)
+
+
+def test_an_upgrade_from_the_last_release_and_back_loses_no_write_and_no_session(build, release):
+    programs = Path(releases.paddock_server(RELEASE)).parent
+    release.kubelet.use_programs(programs)
+    release.helm('install', '--wait', chart=programs.parent.parent / 'installer/helm/paddock')
+    release.settle(3)
+    load = release.load()
+    for directory, command in ((build.bin, lambda: release.helm('upgrade', '--reset-then-reuse-values', '--set', 'image.tag=next')),
+                               (programs, lambda: release.cluster.run('helm', 'rollback', 'zk', '-n', release.namespace))):
+        load.wait_for_progress(4)
+        release.kubelet.use_programs(directory)
+        command()
+        release.settle(3)
+        hooks = release.take_hooks()
+        assert list(hooks) == [2, 1, 0] and all('is drained' in output for output in hooks.values()), hooks
+    release.check(load)
 
 
 def test_an_update_waits_while_a_pod_is_down(release):

@@ -10,6 +10,7 @@ import pytest
 from applications.curator_client import Curator, tls_options
 from applications.deployment import Deployment
 from applications.test_kafka import on_zookeeper, start_brokers
+from harness import releases
 from harness.load import Load
 from harness.processes import run
 from harness.server import SUPER_AUTH
@@ -18,6 +19,7 @@ from harness.waiting import wait_for
 from manual.pages import Page, sections_of
 from packages.machine_room import ADDRESSES, HOSTS, MachineRoom
 from packages.scheduled import schedule_backups
+from promises.tables import RELEASE
 
 pytestmark = [pytest.mark.packages, pytest.mark.root, pytest.mark.long, pytest.mark.needs('curl', 'javac')]
 
@@ -173,6 +175,34 @@ def test_the_page_works_as_typed_under_load(debs):
         room.type([stop, *recover])
         check_data()
         room.type([health])
+
+
+def test_an_upgrade_from_the_last_release_works_as_typed_under_load(debs):
+    page, room = Page('docs/production.md'), MachineRoom(releases.paddock_debs(RELEASE), ADDRESSES)
+    sections = sections_of(page)
+    room.type(sections['Create certificates, users and settings'], 'of-app')
+    (room.home / 'production.cfg').write_text(page.block('secureClientPort'))
+    room.type(sections['Install the servers'])
+    *start, health = sections['Start the ensemble']
+    room.type(start, SUPER)
+    room.type(start[1:], SUPER, replace=('zk2', 'zk3'))
+    trusted = str(room.home / 'tls/ca.pem')
+    load = Load([address + ':2281' for address in ADDRESSES.values()], timeout=40, pause=0.02, use_ssl=True, ca=trusted,
+                auth_data=[('digest', 'app:of-app')])
+    load.wait_for_progress(4)
+
+    before, room.debs = pids(room), debs
+    room.offer_newer_packages()
+    assert room.type(sections['Upgrade']).count('is drained') == 3
+    assert not pids(room) & before
+    room.type([health])
+    load.wait_for_progress(4)
+    load.stop()
+    tls = ssl.create_default_context(cafile=trusted)
+    tls.check_hostname = False
+    for name, address in ADDRESSES.items():
+        room.run(name, 'zkserver password')  # which the last release does not have
+        load.check(read_tree(SimpleNamespace(host=address, port=2281), tls=tls), sessions_kept=True)
 
 
 def test_joining_an_ensemble_works_as_typed(debs):
