@@ -8,26 +8,28 @@ import pytest
 from applications import test_solr
 from applications.curator_client import Curator, tls_options
 from applications.deployment import MARKS, Deployment
-from harness import cleanup, network
+from harness import cleanup, network, releases
 from harness.processes import environment, run
-from manual.pages import Page
+from manual.pages import Page, sections_of
 
 pytestmark = [*MARKS, pytest.mark.apart('the servers have their own settings')]
 HOSTS_FILE = ''.join(f'{network.address(n)} zk{n}\n' for n in (1, 2, 3))
 SECURE = ['zk1:2281', 'zk2:2281', 'zk3:2281']
+AS_SUPERUSER = '-q -server zk1:2281 --tls-ca tls/ca.pem --auth super.txt'
+WARNING = 'warning: for server 1, the server list gives Curator clients the address 127.0.0.1:2181'
 
 
 class Site:
-    """Three hosts with servers. The test itself runs on a fourth."""
+    """Three hosts, on which `zkserver` is SERVER. The test itself runs on a fourth."""
 
-    def __init__(self, build):
-        self.build = build
+    def __init__(self, build, server=None):
+        self.build, self.server = build, server or build.server
         self.hosts, self.home = network.Hosts(3), Path(cleanup.folder())
         (self.home / 'hosts').write_text('127.0.0.1 localhost\n' + HOSTS_FILE)
         (self.home / 'super.txt').write_text('super:secret\n')
 
     def shell(self, line, host=network.HUB, code=0):
-        env = environment(PATH=f'{self.build.bin}:/usr/sbin:/usr/bin', ZKSERVER_AUTH='super:secret',
+        env = environment(PATH=f'{Path(self.server).parent}:{self.build.bin}:/usr/sbin:/usr/bin', ZKSERVER_AUTH='super:secret',
                           ZOO_LOG_DIR=f'{self.home}/{host}')
         return run(*self.hosts.prefix(host), 'bash', '-ec', 'mount --bind hosts /etc/hosts\n' + line, cwd=self.home, env=env,
                    code=code, merged=True).stdout
@@ -63,6 +65,37 @@ class Site:
         for n in self.hosts.numbers:
             assert 'curator' in self.shell('zkcli -q -server 127.0.0.1:2181 --auth super.txt ls /', n)
             assert not network.is_listening(2181, network.address(n))
+
+    def repair_as_health_says(self):
+        printed = self.zkserver(2, 'health', code=None)
+        assert WARNING in printed and 'If any Curator client uses plaintext' in printed
+        self.shell('\n'.join(re.findall(r'(?m)^    (.*)', printed)).replace('OPTIONS', AS_SUPERUSER))
+
+    def repair_as_the_manual_says(self):
+        commands = sections_of(Page('docs/server-list.md'))['Client discovery of servers']
+        self.shell('\n'.join(command.text.removeprefix('admin$ ') for command in commands))
+
+
+def test_curator_keeps_its_addresses_and_is_repaired_after_a_bad_list(build):
+    site = Site(build).join()
+    curator = site.start_curator()
+    assert curator.addresses() == SECURE
+    site.shell(f'zkcli {AS_SUPERUSER} reconfig -add "%s"' % ','.join(f'{n}=zk{n}:2888:3888;127.0.0.1:2181' for n in (1, 2, 3)))
+    curator.until(lambda: curator.addresses() == ['127.0.0.1:2181'] * 3, 'the bad addresses')
+    site.repair_as_health_says()
+    site.restart_under(curator)
+    assert 'server 3 is out of the list' in site.zkserver(3, 'leave')
+
+
+@pytest.mark.long
+@pytest.mark.parametrize('repair', [Site.repair_as_health_says, Site.repair_as_the_manual_says])
+def test_an_ensemble_of_0_3_0_is_repaired_and_upgraded(build, repair):
+    site = Site(build, releases.paddock_server('9ea4cd8c')).join()
+    curator = site.start_curator()
+    curator.until(lambda: curator.addresses() == ['127.0.0.1:2181'] * 3, 'the bad addresses')
+    site.server = build.server
+    repair(site)
+    site.restart_under(curator)
 
 
 @pytest.mark.long
