@@ -53,7 +53,9 @@ def syncs(where=""):
 
 @contextlib.contextmanager
 def standalone(place, system):
-    with contextlib.closing(loads.new_server(place.kinds[system], CFG).start()) as server:
+    server = loads.new_server(place.kinds[system], CFG)
+    server.java_heap = "4g"  # ZooKeeper keeps its last 500 transactions, here of 1 MB each
+    with contextlib.closing(server.start()):
         place.warm_up(system, server.address, [WARM_UP])
         yield jobs.Stage(place, system, [server])
 
