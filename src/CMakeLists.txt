@@ -16,7 +16,7 @@ endif()
 
 function(zk_module name)
   cmake_parse_arguments(MODULE "" "" "DEPENDS" ${ARGN})
-  file(GLOB sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${name}/*.c)
+  file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${name}/*.c)
   if(SASL_FOUND) # each file for a library has one that does without it, or refuses
     list(FILTER sources EXCLUDE REGEX "/sasl/initiator_none\\.c$")
   else()

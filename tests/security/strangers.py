@@ -223,7 +223,7 @@ def rows_of_the_source():
         'order': found_in(r'^    ZK_ORDER_(\w+)', 'wire/maintenance.h'),
         'word': found_in(r'^    \{"(\w{4})", ', 'admin/fourlw.c'),
         'permit': ['password'],
-        'route': ['/commands', *found_in(route_pattern, '*/*.c')],
+        'route': ['/commands', *found_in(route_pattern, '*/**/*.c')],
         'prometheus': found_in(route_pattern, 'admin/prometheus_http.c'),
         'command': COMMANDS,
         'console': [method + ' ' + path for path, method in found_in(r'^    \{"([^"]+)", ZK_HTTP_(\w+),', 'console/console.c')],
@@ -233,7 +233,7 @@ def rows_of_the_source():
 def computed_routes():
     """The source file of each call that adds a route whose path is no literal."""
     source = Path(options.ROOT, 'src')
-    return sorted(str(path.relative_to(source)) for path in source.glob('*/*.c') if path.parent.name != 'http'
+    return sorted(str(path.relative_to(source)) for path in source.glob('*/**/*.c') if path.parent.name != 'http'
                   for _ in re.findall(r'zk_http_add(?:_early)?\((?![^;{]*\{(?:\.path = )?"/)', path.read_text()))
 
 

@@ -12,7 +12,7 @@ target_link_libraries(sim PRIVATE zk_sim)
 
 # Only the files that have a mutation are compiled again; the linker takes them in place of those in the libraries.
 # Run cmake again after giving a file its first one.
-file(GLOB module_sources ${PROJECT_SOURCE_DIR}/src/*/*.c)
+file(GLOB module_sources ${PROJECT_SOURCE_DIR}/src/*/*.c ${PROJECT_SOURCE_DIR}/src/*/*/*.c)
 set(mutated_sources)
 foreach(source ${sim_sources} ${module_sources})
   file(STRINGS ${source} mutations REGEX "ZK_MUTA(TION|NTS)" LIMIT_COUNT 1)

@@ -41,9 +41,9 @@ def tests_of(checkout: Path, name: str) -> Iterator[str]:
     for prefixes, lines in BY_PREFIX.items():
         if name.startswith(prefixes):
             yield from lines
-    if path.parts[0] == "src" and len(path.parts) == 3:
-        source = f"{path.parent.name}/{path.stem}.c"  # also for its header or table
-        for _, test, file in (*covered.read_list(checkout), *covered.read_rows(checkout, path.parent.name)):
+    if path.parts[0] == "src" and len(path.parts) >= 3:
+        source = path.relative_to("src").with_suffix(".c").as_posix()  # also for its header or table
+        for _, test, file in (*covered.read_list(checkout), *covered.read_rows(checkout, path.parts[1])):
             if file == source:
                 yield from tests_of(checkout, test + "/" * (checkout / test).is_dir())
     elif path.parts[0] == "tests" and len(path.parts) > 1 and path.suffix != ".md":

@@ -1,7 +1,7 @@
 """covered.py -- finds source files of src/*/ that no test is named for, and unit suites that nothing runs.
 
-A file FOLDER/FILE.c is covered by tests/unit/FOLDER/test_FILE.c, by the test files that its row in the README of the
-folder names, or by a line of covered.txt.
+A file FILE.c of a module is covered by tests/unit/MODULE/test_FILE.c, by the test files that its row in the README of the
+module names, or by a line of covered.txt.
 """
 import re
 from pathlib import Path
@@ -23,7 +23,7 @@ def read_rows(checkout: Path, folder: str) -> Iterator[tuple[int, str, str]]:
     """(line, test, file) of each test file that a table row of the folder's README names for a file."""
     page = checkout / "src" / folder / "README.md"
     for number, line in enumerate(page.read_text().splitlines() if page.exists() else [], 1):
-        row = re.match(r"\| `(\w+)\.[^|]*\|", line)
+        row = re.match(r"\| `([\w/]+)\.[^|]*\|", line)
         if row:
             yield from ((number, f"tests/unit/{folder}/{test}", f"{folder}/{row[1]}.c")
                         for test in re.findall(r"`(test_\w+\.c)`", line[row.end():]))
@@ -31,8 +31,8 @@ def read_rows(checkout: Path, folder: str) -> Iterator[tuple[int, str, str]]:
 
 
 def own_test(name: str) -> str:
-    folder, file = name.split("/")
-    return f"tests/unit/{folder}/test_{file}"
+    parts = name.split("/")
+    return f"tests/unit/{parts[0]}/test_{parts[-1]}"
 
 
 def unused_suites(checkout: Path) -> Iterator[Finding]:
@@ -47,7 +47,7 @@ def unused_suites(checkout: Path) -> Iterator[Finding]:
 
 def findings(checkout: Path) -> Iterator[Finding]:
     yield from unused_suites(checkout)
-    sources = {str(path.relative_to(checkout / "src")) for path in checkout.glob("src/*/*.c")}
+    sources = {str(path.relative_to(checkout / "src")) for path in checkout.glob("src/*/**/*.c")}
     covered = {name for name in sources if (checkout / own_test(name)).exists()}
     for number, test, name in read_list(checkout):
         if name not in sources:

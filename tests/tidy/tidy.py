@@ -222,7 +222,7 @@ class House:
     def check_budget(self):
         """Whatever holds memory in a server is named in the budget."""
         table = Path("src/base/budget.def")
-        named = set(re.findall(r"\b\w+/\w+\.[ch]\b", (self.checkout / table).read_text()))
+        named = set(re.findall(r"\b(?:\w+/)+\w+\.[ch]\b", (self.checkout / table).read_text()))
         for name in sorted(named):
             if not (self.checkout / "src" / name).exists():
                 self.say("budget", table, 1, f"there is no {name}")

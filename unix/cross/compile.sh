@@ -33,9 +33,10 @@ formats=-Wformat
 
 sources() { # of the module folders: all, or those that can differ
     if [ "$1" = --all ]; then
-        printf '%s\n' src/*/*.c
+        printf '%s\n' src/*/*.c src/*/*/*.c
     else
-        grep -lE '#include <(sys/|netinet/|arpa/|(unistd|pthread|fcntl|poll|netdb|signal)\.h)' src/*/*.c
+        grep -lE '#include <(sys/|netinet/|arpa/|(unistd|pthread|fcntl|poll|netdb|signal)\.h)' \
+            src/*/*.c src/*/*/*.c
         printf '%s\n' src/*/*_cyrus.c src/*/*_mit.c # Windows does not compile them
     fi | sort -u | grep -v '_isal\.c$'
     printf '%s\n' unix/*.c | grep -v '^unix/\(kernel_.*\|static\)\.c$'
