@@ -31,7 +31,7 @@
 #include "config/config.h"
 #include "store/datadir.h"
 #include "store/owner.h"
-#include "zkserver/pid_file.h"
+#include "zkserver/control/pid_file.h"
 
 #define PID_FILE_NAME "zookeeper_server.pid"
 

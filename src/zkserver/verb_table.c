@@ -3,9 +3,9 @@
 
 #include "base/version.h"
 #include "cli/connect.h"
-#include "zkserver/protect.h"
-#include "zkserver/selftest.h"
-#include "zkserver/service_internal.h"
+#include "zkserver/selftest/selftest.h"
+#include "zkserver/service/protect.h"
+#include "zkserver/service/service_internal.h"
 
 static int print_version(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance)
 {

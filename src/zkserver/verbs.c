@@ -15,7 +15,7 @@
 #include "base/value.h"
 #include "cli/help.h"
 #include "transport/family.h"
-#include "zkserver/service.h"
+#include "zkserver/service/service.h"
 #include "zkserver/verbs_internal.h"
 
 enum { WAIT_SECONDS_MAX = 86400 };

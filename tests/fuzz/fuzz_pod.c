@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "zkserver/pod.h"
+#include "zkserver/pod/pod.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {

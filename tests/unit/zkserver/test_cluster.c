@@ -1,6 +1,6 @@
 /* test_cluster.c -- tests creating, finding and checking the configurations of several servers on
  * one machine. */
-#include "zkserver/cluster.h"
+#include "zkserver/pseudo_cluster/cluster.h"
 
 #include <string.h>
 #include <apr_file_io.h>

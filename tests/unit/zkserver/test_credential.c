@@ -1,5 +1,5 @@
 /* test_credential.c -- tests where the credential comes from that may change an ensemble. */
-#include "zkserver/credential.h"
+#include "zkserver/join/credential.h"
 
 #include <string.h>
 #include <apr_env.h>

@@ -1,5 +1,5 @@
 /* test_join_arguments.c -- tests the arguments of `join` and `leave`. */
-#include "zkserver/join.h"
+#include "zkserver/join/join.h"
 
 #include <string.h>
 

@@ -1,6 +1,6 @@
 /* test_member_files.c -- tests the files of a server that joins an ensemble: what the user wrote
  * stays, and an interrupted join is found again. */
-#include "zkserver/member_files.h"
+#include "zkserver/join/member_files.h"
 
 #include <string.h>
 

@@ -1,5 +1,5 @@
 /* test_own_address.c -- tests which addresses and ports of this machine other servers can use. */
-#include "zkserver/own_address.h"
+#include "zkserver/join/own_address.h"
 
 #include <string.h>
 

@@ -1,5 +1,5 @@
 /* test_pid_file.c -- tests reading and writing pid files, also damaged ones. */
-#include "zkserver/pid_file.h"
+#include "zkserver/control/pid_file.h"
 
 #include <string.h>
 

@@ -5,7 +5,7 @@
 #include "lib/texts.h"
 #include "lib/zk_test.h"
 
-#include "zkserver/places.h"
+#include "zkserver/service/places.h"
 
 static bool is_own(const char *home)
 {

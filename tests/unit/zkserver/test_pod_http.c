@@ -1,5 +1,5 @@
 /* test_pod_http.c -- tests the HTTP requests of a pod against a server with a fixed response. */
-#include "zkserver/pod.h"
+#include "zkserver/pod/pod.h"
 
 #include <string.h>
 #include <apr_thread_proc.h>

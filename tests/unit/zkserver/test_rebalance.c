@@ -1,7 +1,7 @@
 /* test_rebalance.c -- tests the shares of `rebalance`. */
 #include "lib/zk_test.h"
 
-#include "zkserver/operator.h"
+#include "zkserver/maintenance/operator.h"
 
 static void the_fullest_keep_the_remainder(void)
 {

@@ -1,5 +1,5 @@
 /* test_remote_list.c -- tests the reasons that are given when an ensemble does not answer. */
-#include "zkserver/remote_list.h"
+#include "zkserver/join/remote_list.h"
 
 #include <string.h>
 #include <apr_strings.h>

@@ -1,5 +1,5 @@
 /* test_roll_call.c -- tests which voters count for the restart of a server that cannot run `ok-to-stop`. */
-#include "zkserver/rolling.h"
+#include "zkserver/maintenance/rolling.h"
 
 #include <apr_strings.h>
 

@@ -1,5 +1,5 @@
 /* test_shadow.c -- tests the arguments, the configuration and the verdict of `shadow`. */
-#include "zkserver/shadow.h"
+#include "zkserver/shadow/shadow.h"
 
 #include <string.h>
 #include <apr_strings.h>

@@ -11,8 +11,8 @@
 #include "base/data_place.h"
 #include "base/plat.h"
 #include "lib/texts.h"
+#include "zkserver/control/pid_file.h"
 #include "zkserver/instance.h"
-#include "zkserver/pid_file.h"
 #include "zkserver/verbs.h"
 
 static const char *const variables[] = {"ZOOBINDIR",    "ZOOCFGDIR",  "ZOOCFG", "ZOO_LOG_DIR",

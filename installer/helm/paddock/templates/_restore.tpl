@@ -1,4 +1,4 @@
-{{/* Defines the restore Job's pod and name. src/zkserver/pod_restore.c describes how the Job and pod 0 cooperate. */}}
+{{/* Defines the restore Job's pod and name. src/zkserver/pod/pod_restore.c describes how the Job and pod 0 cooperate. */}}
 
 {{/* After --reuse-values, a release from an older chart has no restore values. */}}
 {{- define "paddock.restore.from" -}}

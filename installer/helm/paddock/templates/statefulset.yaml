@@ -1,4 +1,4 @@
-# Runs the servers. src/zkserver/pod.h has the same ports, and the name of the claims.
+# Runs the servers. src/zkserver/pod/pod.h has the same ports, and the name of the claims.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:

@@ -1,0 +1,90 @@
+/* check.c -- `--check`: checks whether a server would start with a configuration, without starting
+ * one.
+ *
+ * The configuration is loaded as for a start, which checks all keys.  The data directories are
+ * checked here, without creating them. */
+#include "zkserver/verbs_internal.h"
+
+#include <inttypes.h>
+#include <string.h>
+#include <apr_file_info.h>
+#include <apr_strings.h>
+
+#include "server/server.h"
+#include "server/settings.h"
+#include "store/datadir.h"
+#include "zkserver/control/own_id.h"
+#include "zkserver/files.h"
+#include "zkserver/service/protect.h"
+
+/* Is DIR a directory, or could it be created in its nearest existing parent? */
+static apr_status_t check_directory(const char *dir, bool autocreate, apr_pool_t *pool,
+                                    zk_note_t *note)
+{
+    char *path = apr_pstrdup(pool, dir);
+    apr_finfo_t info;
+    size_t size;
+
+    if (!autocreate && apr_stat(&info, dir, APR_FINFO_TYPE, pool) != APR_SUCCESS)
+        return zk_note(note, ZK_E_CONFIG,
+                       "directory '%s' is missing and zookeeper.datadir.autocreate is false", dir);
+    for (size = strlen(path); size > 0; size--) {
+        if (path[size] != '\0' && path[size] != '/' && path[size] != '\\')
+            continue;
+        path[size] = '\0';
+        if (apr_stat(&info, path, APR_FINFO_TYPE, pool) != APR_SUCCESS)
+            continue;
+        if (info.filetype == APR_DIR)
+            return APR_SUCCESS;
+        return zk_note(note, ZK_E_CONFIG, "'%s' is not a directory", path);
+    }
+    return APR_SUCCESS;
+}
+
+apr_status_t zk_verb_check_data(const zk_config_t *config, apr_pool_t *pool, zk_note_t *note)
+{
+    zk_store_options_t options;
+    zk_store_t *store;
+    apr_status_t rv;
+
+    zk_settings_store(&options, config);
+    zk_store_describe(&store, &options, pool);
+    rv = check_directory(zk_store_snapshot_dir(store), options.autocreate_dirs, pool, note);
+    if (rv == APR_SUCCESS)
+        rv = check_directory(zk_store_log_dir(store), options.autocreate_dirs, pool, note);
+    if (rv == APR_SUCCESS)
+        rv = zk_store_check_misplaced(store, pool, note);
+    return rv == APR_SUCCESS ? zk_store_find_lost_logs(store, pool, note) : rv;
+}
+
+/* Without an argument the configuration is that of a server without arguments. */
+int zk_verb_check(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
+                  const zk_instance_t *instance)
+{
+    bool is_default = words->config == NULL && words->config_dir == NULL;
+    zk_config_t *config = zk_verb_define(verbs, words);
+    zk_note_t note = {""};
+    apr_status_t rv = is_default ? zk_instance_load_default(config, verbs->pool, &note)
+                                 : zk_config_load_file(config, instance->config_file, &note);
+
+    zk_config_print_warnings(config, verbs->err);
+    if (rv != APR_SUCCESS) {
+        fprintf(verbs->err, "Invalid config: %s\n", note.text);
+        return ZK_EXIT_CONFIG;
+    }
+    if (zk_verb_check_data(config, verbs->pool, &note) != APR_SUCCESS) {
+        fprintf(verbs->err, "Unable to access datadir: %s\n", note.text);
+        return ZK_EXIT_DATA_DIR;
+    }
+    if (config->archive_dir != NULL && !zk_verb_is_directory(config->archive_dir, verbs->pool))
+        fprintf(verbs->err, "warning: archive.dir '%s' is not an accessible directory: nothing is archived until you "
+                            "create or mount it\n", config->archive_dir);
+    zk_own_id_warn(config, verbs->err, verbs->pool);
+    zk_protect_warn(zk_places_of_server(config, instance->output_file, verbs->pool), verbs->err, verbs->pool);
+    fprintf(verbs->out, "%s: ok (", config->file != NULL ? config->file : "default configuration");
+    if (config->distributed)
+        fprintf(verbs->out, "server %" PRId64 " of %d, ", config->server_id,
+                config->servers->count);
+    fprintf(verbs->out, "%s)\n", zk_config_describe_ports(config, verbs->pool));
+    return ZK_VERB_OK;
+}

@@ -1,0 +1,607 @@
+/* status.c -- `status`: prints the mode of the server of this configuration; `live` and `ready`:
+ * check whether it answers at all, and whether it serves clients, for probes of containers.
+ *
+ * The client port is searched for as in upstream's script, with the same messages: clientPort, then
+ * the part after the semicolon in this server's own line (in zoo.cfg, then in the dynamic file),
+ * then secureClientPort; for port 0, the one that the server has taken.
+ * The server is sent `srvr`, which no configuration can forbid.
+ *
+ * A server without a quorum, a port without a listener and a port with another program are all
+ * "probably not running" for upstream; standard error distinguishes them.
+ *
+ * Facts: bin/zkServer.sh. */
+#include "zkserver/verbs_internal.h"
+
+#include <string.h>
+#include <apr_strings.h>
+#include <apr_time.h>
+
+#include "base/file.h"
+#include "base/host.h"
+#include "base/plat.h"
+#include "base/plat_service.h"
+#include "base/value.h"
+#include "cli/permit_layer.h"
+#include "config/config.h"
+#include "config/ports_file.h"
+#include "membership/client_ports.h"
+#include "server/readiness.h"
+#include "server/status_file.h"
+#include "transport/resolver.h"
+#include "transport/wait.h"
+#include "wire/health.h"
+#include "zkserver/control/bound_port.h"
+#include "zkserver/control/own_id.h"
+#include "zkserver/join/own_address.h"
+#include "zkserver/own_tls.h"
+
+enum {
+    PROBE_MS_MAX = 5000, /* for each step of a probe */
+    OPTIONAL_MS_MAX = 500,
+    REPLY_BYTES_MAX = 65536,
+    RETRY_MS = 200,
+    LOOKUP_MS_MAX = 2000,
+    LOOKUP_POLL_MS = 10
+};
+
+typedef struct port {
+    const char *host; /* as shown */
+    const char *number;
+    bool secure;
+    const zk_layer_t *layer; /* NULL: none */
+    bool is_optional;        /* a hung server must not delay the command */
+} port_t;
+
+static int32_t step_ms(const port_t *port)
+{
+    return port->is_optional ? OPTIONAL_MS_MAX : PROBE_MS_MAX;
+}
+
+/* Where messages about the search for the port go; NULL for none. */
+typedef struct status_search {
+    FILE *out;
+    FILE *err;
+} status_search_t;
+
+/* ---- client port ---- */
+
+/* INSTANCE as its ports file describes it, if this account may not read its zoo.cfg; otherwise INSTANCE itself. */
+static const zk_instance_t *readable(const zk_instance_t *instance)
+{
+    const zk_instance_t *published;
+    char *text;
+    apr_status_t rv = instance->unreadable.text[0] != '\0'
+                          ? zk_file_read(&text, NULL, instance->config_file, 1, instance->pool, NULL)
+                          : APR_SUCCESS;
+
+    if (!APR_STATUS_IS_EACCES(rv))
+        return instance;
+    published = zk_instance_at(zk_ports_file_path(instance->config_file, instance->pool), instance->pool);
+    return published->data_dir != NULL ? published : instance;
+}
+
+static void say(FILE *tell, const char *line)
+{
+    if (tell != NULL)
+        fprintf(tell, "%s\n", line);
+}
+
+/* Print upstream's messages about its search for a port that clientPort does not give. */
+static void tell_search(const status_search_t *search, const zk_config_survey_t *survey)
+{
+    const zk_config_t *config = survey->config;
+
+    if (config->server_id == -1) {
+        say(search->out, "myid could not be determined, will not able to locate clientPort in the "
+                         "server configs.");
+        return;
+    }
+    if (config->dynamic_config_file != NULL || config->client_port < 0)
+        say(search->out,
+            "Client port not found in static config file. Looking in dynamic config file.");
+    if (survey->unread_dynamic.text[0] != '\0')
+        say(search->err, survey->unread_dynamic.text);
+    if (config->client_port < 0)
+        say(search->out, "Client port not found in the server configs");
+}
+
+/* The host as upstream shows it: as the files write it, even if it means every address. */
+static const char *shown_host(const zk_instance_t *instance, bool has_key)
+{
+    const zk_config_survey_t *survey = &instance->survey;
+    const char *part = survey->own_line != NULL && !has_key ? strchr(survey->own_line, ';') : NULL;
+    apr_pool_t *pool = instance->pool;
+    const char *colon = NULL;
+
+    if (part != NULL) {
+        part = apr_pstrndup(pool, part, 1 + strcspn(part + 1, ";")); /* without the secure port */
+        colon = strrchr(part, ':');
+    }
+    if (survey->config->client_address != NULL)
+        return survey->config->client_address;
+    if (colon == NULL || colon == part + 1)
+        return zk_instance_value(instance, "clientPortAddress");
+    return zk_host_plain(
+        zk_value_trim(apr_pstrmemdup(pool, part + 1, (apr_size_t)(colon - part - 1)), pool), pool);
+}
+
+/* Fill PORT; false when the files have none.  Prints messages about the search as SEARCH says. */
+static bool find_port(const status_search_t *search, port_t *port, const zk_instance_t *instance)
+{
+    const zk_config_t *config = instance->survey.config;
+    const char *key = zk_instance_value(instance, "clientPort");
+    int64_t written;
+    bool has_key = key != NULL && zk_value_parse_int(key, &written, 0, 65535);
+    int32_t number = config->client_port;
+
+    *port = (port_t){.host = shown_host(instance, has_key)};
+    if (!has_key)
+        tell_search(search, &instance->survey);
+    if (number < 0) {
+        say(search->out,
+            "Client port not found. Looking for secureClientPort in the static config.");
+        port->secure = true;
+        port->host = config->secure_client_address;
+        number = config->secure_client_port;
+    }
+    if (number == 0)
+        number = zk_bound_port_read(instance, port->secure);
+    if (port->host == NULL)
+        port->host = "localhost";
+    port->number = apr_itoa(instance->pool, number);
+    return number >= 0;
+}
+
+/* ---- the request ---- */
+
+/* Where to connect to reach a server that is bound to HOST. */
+static const char *reachable(const char *host, apr_pool_t *pool)
+{
+    host = zk_host_plain(host, pool);
+    if (strcmp(host, "0.0.0.0") == 0)
+        return "127.0.0.1";
+    return strcmp(host, "::") == 0 ? "::1" : host;
+}
+
+/* Prepare PORT of INSTANCE for connections, where it speaks TLS. */
+static apr_status_t open_layer(port_t *port, const zk_instance_t *instance, apr_pool_t *pool,
+                               zk_note_t *note)
+{
+    if (!port->secure || port->layer != NULL)
+        return APR_SUCCESS;
+    return zk_own_tls_create(&port->layer, instance, pool, note);
+}
+
+/* Write why STREAM failed with RV into NOTE: the layer's reason, or else OTHERWISE. */
+static apr_status_t explain_failure(const zk_stream_t *stream, apr_status_t rv, const port_t *port,
+                                    const char *otherwise, zk_note_t *note)
+{
+    const char *failure = stream->is_open ? zk_stream_failure(stream) : NULL;
+
+    if (failure != NULL)
+        return zk_note(note, rv, "%s:%s: %s; CLIENT_JVMFLAGS can name other certificates",
+                       port->host, port->number, failure);
+    if (rv == ZK_E_TLS)
+        return zk_note(note, rv,
+                       "%s:%s: the TLS handshake has failed: the server shows another certificate "
+                       "than that of ssl.keyStore.location, or than CLIENT_JVMFLAGS expect",
+                       port->host, port->number);
+    return zk_note(note, rv, "%s on %s:%s", otherwise, port->host, port->number);
+}
+
+static apr_status_t connect_to(zk_stream_t *stream, const port_t *port, apr_pool_t *pool,
+                               zk_note_t *note)
+{
+    apr_sockaddr_t *address = NULL;
+    apr_int64_t number = apr_atoi64(port->number);
+    apr_status_t rv;
+
+    if (number == 0)
+        return zk_note(note, ZK_E_CONFIG,
+                       "port 0 means any free one, and no server of this file has taken one");
+    rv = zk_lookup_ask_system(&address, reachable(port->host, pool), (uint16_t)number, pool);
+    if (rv != APR_SUCCESS && strcmp(port->host, "localhost") == 0) /* for a system without a hosts
+                                                                    * file */
+        rv = zk_lookup_ask_system(&address, "127.0.0.1", (uint16_t)number, pool);
+    if (rv != APR_SUCCESS)
+        return zk_note(note, rv, "no address of host '%s'", port->host);
+    rv = zk_stream_connect_wait(stream, address, port->layer, port->host, step_ms(port), pool);
+    return rv == APR_SUCCESS ? rv : explain_failure(stream, rv, port, "nothing answers", note);
+}
+
+/* Send `srvr`; the whole reply in POOL, or NULL and NOTE. */
+static char *ask_word(const port_t *port, const char *word, apr_pool_t *pool, zk_note_t *note)
+{
+    char *reply = apr_palloc(pool, REPLY_BYTES_MAX + 1);
+    zk_stream_t stream = {0};
+    size_t got = 0;
+    apr_status_t rv = connect_to(&stream, port, pool, note);
+
+    if (rv != APR_SUCCESS)
+        return NULL;
+    rv = zk_stream_send_wait(&stream, word, strlen(word), step_ms(port));
+    while (rv == APR_SUCCESS && got < REPLY_BYTES_MAX) {
+        size_t size = REPLY_BYTES_MAX - got;
+
+        rv = zk_stream_receive_wait(&stream, reply + got, &size, step_ms(port));
+        got += size;
+    }
+    reply[got] = '\0';
+    if (got == 0)
+        (void)explain_failure(&stream, APR_STATUS_IS_EOF(rv) ? APR_SUCCESS : rv, port, "no answer",
+                              note);
+    zk_stream_close(&stream);
+    return got > 0 ? reply : NULL;
+}
+
+/* The response to `srvr`, with the reasons of a server that has no leader.  ZooKeeper may reset the second
+ * connection. */
+static char *ask(const port_t *port, apr_pool_t *pool, zk_note_t *note)
+{
+    char *reply = ask_word(port, "srvr", pool, note), *longer;
+    zk_note_t ignored;
+
+    if (reply == NULL ||
+        (strstr(reply, "not currently serving") == NULL && strstr(reply, ZK_HEALTH_REFUSAL_KEY) == NULL))
+        return reply;
+    longer = ask_word(port, ZK_CLIENT_PORTS_QUESTION, pool, &ignored);
+    return longer != NULL ? longer : reply;
+}
+
+/* Does a TLS server respond at PORT?  Needs no certificate: it rejects an empty ClientHello with an alert. */
+static bool responds_to_tls(const port_t *port, apr_pool_t *pool)
+{
+    enum { RECORD_ALERT = 21, RECORD_HANDSHAKE = 22 };
+    static const uint8_t hello[] = {RECORD_HANDSHAKE, 3, 3, 0, 4, 1, 0, 0, 0};
+    const port_t plain = {.host = port->host, .number = port->number};
+    zk_stream_t stream = {0};
+    zk_note_t ignored;
+    uint8_t type = 0;
+    size_t size = sizeof(type);
+
+    if (connect_to(&stream, &plain, pool, &ignored) != APR_SUCCESS)
+        return false;
+    if (zk_stream_send_wait(&stream, hello, sizeof(hello), PROBE_MS_MAX) == APR_SUCCESS)
+        (void)zk_stream_receive_wait(&stream, &type, &size, PROBE_MS_MAX);
+    zk_stream_close(&stream);
+    return type == RECORD_ALERT;
+}
+
+static void explain_refusal(const char *reason, zk_note_t *note)
+{
+    zk_note(note, APR_SUCCESS, "this server %.*s", (int)strcspn(reason, "\r\n"), reason);
+}
+
+/* The Mode line of REPLY, or NULL, with the reply in NOTE. */
+static const char *mode_line(char *reply, const zk_instance_t *instance, zk_note_t *note)
+{
+    char *line = strncmp(reply, "Mode: ", 6) == 0 ? reply : strstr(reply, "\nMode: ");
+
+    if (line == NULL) {
+        const char *refusal = strstr(reply, ZK_HEALTH_REFUSAL_KEY);
+        const char *reason = strstr(reply, ZK_HEALTH_NO_LEADER_KEY);
+
+        reason = reason != NULL ? reason + strlen(ZK_HEALTH_NO_LEADER_KEY) : NULL;
+        reply[strcspn(reply, "\r\n")] = '\0';
+        if (refusal != NULL)
+            explain_refusal(refusal + strlen(ZK_HEALTH_REFUSAL_KEY), note);
+        else if (reason != NULL)
+            zk_note(note, APR_SUCCESS, "not serving yet: no quorum: %.*s", (int)strcspn(reason, "\r\n"), reason);
+        else if (strstr(reply, "not currently serving requests") != NULL)
+            zk_note(note, APR_SUCCESS, "%s",
+                    instance->survey.config->leader_serves
+                        ? "not serving yet: no quorum"
+                        : "not serving clients: it is the leader (leaderServes=no), or is electing one");
+        else
+            zk_note(note, APR_SUCCESS, "the answer has no mode: %.200s", reply);
+        return NULL;
+    }
+    line += *line == '\n' ? 1 : 0;
+    line[strcspn(line, "\r\n")] = '\0';
+    return line;
+}
+
+typedef struct response {
+    char *text;              /* the response to `srvr`; NULL: none */
+    const char *tls_failure; /* why no TLS connection was made although the port responds; else NULL */
+} response_t;
+
+/* Send `srvr` to PORT, or read the status file if the server's certificate files do not allow that.  Fills NOTE. */
+static response_t query(port_t port, const zk_instance_t *instance, apr_pool_t *pool, zk_note_t *note)
+{
+    int64_t timeout_ms = plat_monotonic_ms() + PROBE_MS_MAX;
+    response_t response = {NULL, NULL};
+
+    if (open_layer(&port, instance, pool, note) == APR_SUCCESS)
+        response.text = ask(&port, pool, note);
+    if (response.text != NULL || !port.secure || plat_monotonic_ms() >= timeout_ms || !responds_to_tls(&port, pool))
+        return response;
+    response.tls_failure = apr_pstrdup(pool, note->text);
+    if (instance->data_dir != NULL && zk_own_tls_is_default(instance, pool))
+        response.text = zk_status_file_read(instance->data_dir, pool);
+    return response;
+}
+
+const char *zk_verb_client_port(const zk_instance_t *instance)
+{
+    const status_search_t quiet = {NULL, NULL};
+    port_t port;
+
+    return find_port(&quiet, &port, readable(instance)) && !port.secure ? port.number : NULL;
+}
+
+apr_status_t zk_verb_find_own(const char **connect, const zk_layer_t **layer, const zk_instance_t *instance,
+                              apr_pool_t *pool, zk_note_t *note)
+{
+    const status_search_t quiet = {NULL, NULL};
+    const char *host;
+    port_t port;
+    apr_status_t rv;
+
+    instance = readable(instance);
+    if (instance->unreadable.text[0] != '\0')
+        return zk_note(note, ZK_E_CONFIG, "%s", instance->unreadable.text);
+    if (!find_port(&quiet, &port, instance) || strcmp(port.number, "0") == 0)
+        return zk_note(note, ZK_E_CONFIG, "no client port in %s", instance->config_file);
+    host = reachable(port.host, pool);
+    *connect = zk_host_with_port(host, (int32_t)apr_atoi64(port.number), pool);
+    rv = open_layer(&port, instance, pool, note);
+    *layer = port.layer;
+    return rv;
+}
+
+const char *zk_verb_ask_mode(bool *answers, const zk_instance_t *instance, apr_pool_t *pool)
+{
+    const status_search_t quiet = {NULL, NULL};
+    zk_note_t note = {""};
+    int64_t timeout_ms = plat_monotonic_ms() + PROBE_MS_MAX;
+    const char *mode;
+    char *reply = NULL;
+    port_t port;
+
+    *answers = false;
+    instance = readable(instance);
+    if (!find_port(&quiet, &port, instance))
+        return NULL;
+    if (open_layer(&port, instance, pool, &note) == APR_SUCCESS)
+        reply = ask(&port, pool, &note);
+    /* The certificate may be expired or unusable. */
+    if (reply == NULL && port.secure && instance->data_dir != NULL && plat_monotonic_ms() < timeout_ms) {
+        port.layer = &zk_permit_layer_create(instance->data_dir, ZK_PERMIT_MAINTENANCE, pool)->functions;
+        reply = ask(&port, pool, &note);
+    }
+    *answers = reply != NULL;
+    mode = reply != NULL ? mode_line(reply, instance, &note) : NULL;
+    return mode != NULL ? mode + strlen("Mode: ") : NULL;
+}
+
+const char *zk_verb_mode(const zk_instance_t *instance, apr_pool_t *pool)
+{
+    bool answers;
+
+    return zk_verb_ask_mode(&answers, instance, pool);
+}
+
+void zk_verb_warn_if_saved_again(zk_verbs_t *verbs, const zk_instance_t *instance)
+{
+    const status_search_t quiet = {NULL, NULL};
+    zk_note_t note = {""};
+    const char *reply;
+    port_t port;
+
+    if (instance->data_dir == NULL || !zk_instance_holds_lock(instance->data_dir, verbs->pool) ||
+        !find_port(&quiet, &port, instance))
+        return;
+    port.is_optional = true;
+    reply = port.secure ? zk_status_file_read(instance->data_dir, verbs->pool) : ask(&port, verbs->pool, &note);
+    if (reply != NULL && strstr(reply, "\n" ZK_SRVR_SAVED_AGAIN) != NULL)
+        fputs("warning: " ZK_HEALTH_SAVED_AGAIN ". " ZK_HEALTH_SAVED_AGAIN_HELP "\n", verbs->err);
+}
+
+/* ---- the verbs ---- */
+
+static void explain(zk_verbs_t *verbs, const zk_instance_t *instance, const zk_note_t *note)
+{
+    int64_t pid = zk_instance_running(instance);
+
+    if (pid != 0)
+        fprintf(verbs->err, "(process %" PRId64 " is up; %s)\n", pid, note->text);
+    else
+        fprintf(verbs->err, "(%s)\n", note->text);
+}
+
+/* Say so if the data directories keep the server of INSTANCE from starting. */
+static void explain_data(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance)
+{
+    zk_note_t note = {""};
+    zk_config_t *config;
+    apr_status_t rv;
+
+    if (zk_instance_running(instance) != 0 || zk_verb_load(&config, verbs, words, instance, &note) != APR_SUCCESS)
+        return;
+    rv = zk_verb_check_data(config, verbs->pool, &note);
+    if (rv == ZK_E_CONFIG || rv == ZK_E_NO_SNAPSHOT) /* other errors may come from this user's permissions */
+        fprintf(verbs->err, "(the server refuses to start: %s)\n", note.text);
+}
+
+static void ignore_wake(void *baton)
+{
+    (void)baton;
+}
+
+/* Name the hosts of SERVERS that have no address on this machine. */
+static void report_failed_lookups(zk_verbs_t *verbs, const zk_server_list_t *servers)
+{
+    zk_resolver_t *resolver = zk_resolver_create(servers->count, ignore_wake, NULL);
+    zk_lookup_t **lookups = apr_pcalloc(verbs->pool, (size_t)servers->count * sizeof(zk_lookup_t *));
+    int64_t end_ms = plat_monotonic_ms() + LOOKUP_MS_MAX;
+
+    for (int i = 0; i < servers->count; i++)
+        if (servers->members[i].addresses_count > 0)
+            lookups[i] = zk_lookup_start(resolver, zk_lookup_ask_system,
+                                         &(zk_lookup_name_t){servers->members[i].addresses[0].host, 0}, 1);
+    for (int i = 0; i < servers->count; i++) {
+        apr_sockaddr_t *address = NULL;
+        bool is_done;
+
+        if (lookups[i] == NULL)
+            continue;
+        while (!(is_done = zk_lookup_is_done(lookups[i])) && plat_monotonic_ms() < end_ms)
+            apr_sleep((apr_interval_time_t)LOOKUP_POLL_MS * 1000);
+        if (!is_done || zk_lookup_result(lookups[i], 0, &address) != APR_SUCCESS)
+            fprintf(verbs->err, "(server.%" PRId64 ": the DNS lookup of '%s' %s)\n", servers->members[i].sid,
+                    zk_lookup_host(lookups[i], 0), is_done ? "fails" : "times out");
+        zk_lookup_drop(lookups[i]);
+    }
+    zk_resolver_destroy(resolver);
+}
+
+/* Wait until a server with port 0 has taken one, until END_MS at most. */
+static void await_bound_port(const zk_instance_t *instance, int64_t end_ms)
+{
+    const status_search_t quiet = {NULL, NULL};
+    port_t port;
+
+    while (find_port(&quiet, &port, instance) && strcmp(port.number, "0") == 0 &&
+           plat_monotonic_ms() < end_ms)
+        apr_sleep((apr_interval_time_t)RETRY_MS * 1000);
+}
+
+/* True if the response at PORT came from another server than the one that WORDS ask about.  Scripts for ZooKeeper run
+ * zkServer.sh without a configuration to check whichever server has the port. */
+static bool is_from_rival(const zk_verb_arguments_t *words, const zk_instance_t *instance, const port_t *port,
+                          apr_pool_t *scratch, zk_note_t *note)
+{
+    bool is_named = words->config != NULL || words->config_dir != NULL || words->service != NULL;
+    int64_t rival = 0;
+
+    if (is_named || plat_service_can_install())
+        rival = zk_instance_rival(instance, (uint16_t)apr_atoi64(port->number));
+    if (rival == 0 || zk_own_address_test(port->host, 0, "", scratch, NULL) != APR_SUCCESS)
+        return false;
+    zk_note(note, APR_SUCCESS, "port %s is in use by process %" PRId64 ", a server with another configuration and "
+            "data directory", port->number, rival);
+    return true;
+}
+
+int zk_verb_status(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
+                   const zk_instance_t *instance)
+{
+    int64_t end_ms = plat_monotonic_ms() + (int64_t)words->wait_seconds * 1000;
+    apr_pool_t *scratch;
+    const status_search_t search = {verbs->out, verbs->err};
+    const zk_server_list_t *servers = instance->survey.config->servers;
+    response_t response;
+    zk_note_t note = {""};
+    const char *mode;
+    port_t port;
+
+    instance = readable(instance);
+    if (instance->unreadable.text[0] != '\0')
+        fprintf(verbs->err, "%s\n", instance->unreadable.text);
+    await_bound_port(instance, end_ms);
+    if (!find_port(&search, &port, instance)) {
+        fputs("Unable to find either secure or unsecure client port in any configs. "
+              "Terminating.\n",
+              verbs->out);
+        return ZK_VERB_FAILED;
+    }
+    fprintf(verbs->out, "Client port found: %s. Client address: %s. Client SSL: %s.\n", port.number,
+            port.host, port.secure ? "true" : "false");
+    fflush(verbs->out);
+    apr_pool_create(&scratch, verbs->pool);
+    for (;;) {
+        apr_pool_clear(scratch);
+        response = query(port, instance, scratch, &note);
+        if (response.text != NULL && is_from_rival(words, instance, &port, scratch, &note))
+            response.text = NULL;
+        /* The exit code stays 0, because a watchdog's restart could lose the only copy of the data. */
+        if (response.text != NULL && strstr(response.text, "\n" ZK_SRVR_LOG_LOST) != NULL)
+            fputs("warning: the server " ZK_HEALTH_LOG_LOST ". " ZK_HEALTH_LOG_LOST_HELP "\n", verbs->err);
+        if (response.text != NULL && strstr(response.text, "\n" ZK_SRVR_DETACHED) != NULL)
+            fputs("warning: " ZK_HEALTH_DETACHED ". " ZK_HEALTH_DETACHED_HELP "\n", verbs->err);
+        mode = response.text != NULL ? mode_line(response.text, instance, &note) : NULL;
+        if (mode != NULL || plat_monotonic_ms() >= end_ms)
+            break;
+        apr_sleep((apr_interval_time_t)RETRY_MS * 1000);
+    }
+    if (response.text != NULL && response.tls_failure != NULL)
+        fprintf(verbs->err, "warning: %s\n", response.tls_failure);
+    if (mode == NULL) {
+        fputs("Error contacting service. It is probably not running.\n", verbs->out);
+        fflush(verbs->out);
+        explain(verbs, instance, &note);
+        zk_own_id_warn(instance->survey.config, verbs->err, verbs->pool);
+        if (response.text == NULL)
+            explain_data(verbs, words, instance);
+        if (response.text != NULL && servers != NULL && servers->count > 0)
+            report_failed_lookups(verbs, servers);
+        return ZK_VERB_FAILED;
+    }
+    fprintf(verbs->out, "%s\n", mode);
+    return ZK_VERB_OK;
+}
+
+/* Print one line with the result; returns the exit code. */
+static int finish_probe(zk_verbs_t *verbs, const char *what, bool good, const port_t *port,
+                        const char *why)
+{
+    fprintf(verbs->out, "%s%s: %s", good ? "" : "not ", what, why);
+    if (good)
+        fprintf(verbs->out, " on %s:%s", port->host, port->number);
+    fputc('\n', verbs->out);
+    return good ? ZK_VERB_OK : ZK_VERB_FAILED;
+}
+
+static int probe(zk_verbs_t *verbs, const zk_instance_t *instance, bool must_serve)
+{
+    const char *what = must_serve ? "ready" : "live";
+    response_t response;
+    const status_search_t quiet = {NULL, NULL};
+    zk_note_t note = {""};
+    const char *mode, *problem;
+    port_t port;
+    char *reply;
+
+    instance = readable(instance);
+    if (instance->unreadable.text[0] != '\0')
+        return finish_probe(verbs, what, false, NULL, instance->unreadable.text);
+    if (!find_port(&quiet, &port, instance))
+        return finish_probe(
+            verbs, what, false, NULL,
+            apr_pstrcat(verbs->pool, "no client port in ", instance->config_file, NULL));
+    response = query(port, instance, verbs->pool, &note);
+    reply = response.text;
+    /* The server keeps its certificate if the file becomes unusable, but it could not start again. */
+    if (response.tls_failure != NULL && (reply != NULL || !must_serve))
+        fprintf(verbs->err, "warning: %s\n", response.tls_failure);
+    if (response.tls_failure != NULL && !must_serve)
+        return finish_probe(verbs, what, true, &port, "responding to TLS handshakes");
+    if (reply == NULL)
+        return finish_probe(verbs, what, false, NULL, note.text);
+    problem = must_serve ? zk_readiness_problem(reply) : NULL;
+    if (!must_serve && strstr(reply, ZK_HEALTH_REFUSAL_KEY) != NULL)
+        return finish_probe(verbs, what, true, &port, "refusing its leader, but answering");
+    mode = mode_line(reply, instance, &note);
+    if (problem != NULL)
+        return finish_probe(verbs, what, false, NULL, mode != NULL ? problem : note.text);
+    if (mode != NULL)
+        return finish_probe(verbs, what, true, &port, mode + strlen("Mode: "));
+    if (!must_serve && strstr(reply, "not currently serving requests") != NULL)
+        return finish_probe(verbs, what, true, &port,
+                            instance->survey.config->leader_serves ? "no quorum, but answering" : "answering");
+    return finish_probe(verbs, what, false, NULL, note.text);
+}
+
+int zk_verb_live(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance)
+{
+    (void)words;
+    return probe(verbs, instance, false);
+}
+
+int zk_verb_ready(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
+                  const zk_instance_t *instance)
+{
+    (void)words;
+    return probe(verbs, instance, true);
+}

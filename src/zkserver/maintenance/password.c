@@ -1,0 +1,31 @@
+/* password.c -- `password`: prints the superuser's password of a running local server. */
+#include "zkserver/verbs_internal.h"
+
+#include "cli/owner.h"
+#include "zkserver/files.h"
+#include "zkserver/maintenance/operator.h"
+
+int zk_password_command(zk_verbs_t *verbs, const zk_instance_t *instance, bool is_named,
+                        const zk_operator_plan_t *plan)
+{
+    const char *connect = plan->connect, *password;
+    const zk_layer_t *unused;
+    zk_note_t note = {""};
+
+    if (connect == NULL && !is_named && !zk_verb_is_there(instance->config_file, verbs->pool))
+        connect = "localhost:2181"; /* of a server without a configuration */
+    if (connect == NULL)
+        (void)zk_verb_find_own(&connect, &unused, instance, verbs->pool, &note); /* a permit needs no certificate */
+    if (connect == NULL) {
+        fprintf(verbs->err, "%s\nSpecify the server's zoo.cfg, or its address, such as localhost:2181.\n", note.text);
+        return ZK_VERB_FAILED;
+    }
+    password = zk_owner_password(connect, verbs->pool, &note);
+    if (password == NULL) {
+        fprintf(verbs->err, "%s gives no password: %s\nRun this command on the machine of a running server, as root, "
+                            "an Administrator or the server's account.\n", connect, note.text);
+        return ZK_VERB_FAILED;
+    }
+    fprintf(verbs->out, "%s\n", password);
+    return ZK_VERB_OK;
+}
