@@ -138,7 +138,7 @@ if(ZK_LTO)
   include(${PROJECT_SOURCE_DIR}/src/cmake/lto.cmake)
 endif()
 
-set_source_files_properties(replica/commit.c PROPERTIES COMPILE_DEFINITIONS $<$<CONFIG:Debug>:ZK_DEBUG>)
+set_source_files_properties(replica/writes/commit.c PROPERTIES COMPILE_DEFINITIONS $<$<CONFIG:Debug>:ZK_DEBUG>)
 
 # The build date is the day of the first configuration, or SOURCE_DATE_EPOCH, which CMake honours here.
 string(TIMESTAMP today "%Y-%m-%d %H:%M" UTC)

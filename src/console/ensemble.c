@@ -3,7 +3,7 @@
  * The overview needs no authentication, so it does not make the voters probe each other. */
 #include "console/console_internal.h"
 
-#include "replica/survey_health.h"
+#include "replica/diagnostics/survey_health.h"
 #include "wire/codec.h"
 
 enum { DIRECT_MS_MAX = 1000, QUERY_MS_MAX = 3000, POLL_MS = 20, PAUSE_MS = 2000 };

@@ -3,7 +3,7 @@
  * The feed has no old ACLs, and no values from before its log, so snapshots and logs are read as zktool reads them.
  * Files check no rights.  So the visitor gets all or nothing: each znode of the subtree, and each above it, must have
  * been readable by its ACL of then and by every ACL that its path has had since.  That is never more than the feed
- * tells (replica/feed_view.c).  Parents are judged first, so a refusal names no znode that was hidden. */
+ * tells (replica/feed/feed_view.c).  Parents are judged first, so a refusal names no znode that was hidden. */
 #include "console/past_tree.h"
 
 #include <string.h>
@@ -14,7 +14,7 @@
 #include "base/moment.h"
 #include "feed/batch.h"
 #include "history/deletion.h"
-#include "replica/clients.h"
+#include "replica/sessions/clients.h"
 #include "store/datadir.h"
 #include "tree/path.h"
 #include "wire/opcode.h"

@@ -5,11 +5,11 @@
 #include "replica/actions.h"
 
 #include "base/mutation.h"
-#include "replica/client_outbox.h"
-#include "replica/hold.h"
-#include "replica/lease.h"
-#include "replica/long_reads.h"
 #include "replica/replica_internal.h"
+#include "replica/requests/client_outbox.h"
+#include "replica/requests/long_reads.h"
+#include "replica/sessions/hold.h"
+#include "replica/sessions/lease.h"
 
 enum { FIRST_ACTIONS = 64, ACTIONS_KEPT = 32 * 1024, BYTES_KEPT = 4 * 1024 * 1024 };
 

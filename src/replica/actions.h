@@ -2,9 +2,9 @@
 #ifndef ZK_REPLICA_ACTIONS_H
 #define ZK_REPLICA_ACTIONS_H
 
-#include "replica/clients.h"
-#include "replica/lease.h"
 #include "replica/replica_internal.h"
+#include "replica/sessions/clients.h"
+#include "replica/sessions/lease.h"
 
 /* Add an action of TYPE, for CLIENT where it concerns one.  Valid until the next is added. */
 zk_action_t *zk_action_add(zk_replica_t *replica, zk_action_type_t type, uint64_t client);

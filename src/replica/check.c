@@ -4,16 +4,16 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "replica/client_outbox.h"
-#include "replica/clients.h"
-#include "replica/hold.h"
-#include "replica/inbox.h"
-#include "replica/learner_loads.h"
-#include "replica/outstanding_txns.h"
-#include "replica/reply_order.h"
-#include "replica/snapshot_transfer.h"
-#include "replica/syncs.h"
-#include "replica/throttle_queue.h"
+#include "replica/limits/throttle_queue.h"
+#include "replica/replication/learner_loads.h"
+#include "replica/replication/syncs.h"
+#include "replica/requests/client_outbox.h"
+#include "replica/requests/inbox.h"
+#include "replica/requests/reply_order.h"
+#include "replica/sessions/clients.h"
+#include "replica/sessions/hold.h"
+#include "replica/snapshots/snapshot_transfer.h"
+#include "replica/writes/outstanding_txns.h"
 
 /* Returns what is wrong with CLIENT in SLOT, or NULL; adds the requests in its queue to
  * *REQUESTS. */

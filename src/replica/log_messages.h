@@ -2,7 +2,7 @@
 #ifndef ZK_REPLICA_LOG_MESSAGES_H
 #define ZK_REPLICA_LOG_MESSAGES_H
 
-#include "replica/clients.h"
+#include "replica/sessions/clients.h"
 
 /* When each kind of line that clients can provoke was last logged. */
 typedef struct zk_log_messages zk_log_messages_t;

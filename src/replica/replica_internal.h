@@ -14,9 +14,9 @@
 #include "base/arena.h"
 #include "base/log.h"
 #include "base/random.h"
-#include "replica/pending.h"
+#include "replica/diagnostics/survey_health.h"
 #include "replica/replica.h"
-#include "replica/survey_health.h"
+#include "replica/writes/pending.h"
 #include "wire/opcode.h"
 
 /* What this server does for its clients. */

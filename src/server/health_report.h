@@ -6,7 +6,7 @@
 #include "admin/fourlw.h"
 #include "config/config.h"
 #include "peer/peer.h"
-#include "replica/survey_health.h"
+#include "replica/diagnostics/survey_health.h"
 #include "server/certificates.h"
 #include "server/health_settings.h"
 #include "server/space.h"

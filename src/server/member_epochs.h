@@ -2,7 +2,7 @@
 #ifndef ZK_SERVER_MEMBER_EPOCHS_H
 #define ZK_SERVER_MEMBER_EPOCHS_H
 
-#include "replica/load_past.h"
+#include "replica/snapshots/load_past.h"
 #include "server/server.h"
 #include "store/store.h"
 

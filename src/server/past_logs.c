@@ -4,7 +4,7 @@
  * replayed nothing, because a leader continues from its last transaction. */
 #include "server/past_logs.h"
 
-#include "replica/load_past.h"
+#include "replica/snapshots/load_past.h"
 #include "store/continuity.h"
 #include "store/datadir.h"
 #include "store/needed.h"

@@ -31,7 +31,7 @@
 #include "base/json.h"
 #include "audit/event.h"
 #include "base/log.h"
-#include "replica/writer_notes.h"
+#include "replica/feed/writer_notes.h"
 #include "server/backup.h"
 #include "server/server_internal.h"
 #include "server/server_list.h"

@@ -7,7 +7,7 @@
 
 #include "audit/writers.h"
 #include "base/log.h"
-#include "replica/writer_notes.h"
+#include "replica/feed/writer_notes.h"
 #include "store/needed.h"
 #include "store/writers_file.h"
 

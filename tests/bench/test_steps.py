@@ -31,7 +31,7 @@ def test_every_operation_has_a_row():
         'word': found_in(r'^    \{"(\w{4})", (?:true|false),', 'admin/fourlw.c'),
         'command': found_in(r'^    \{"(\w+)", \{', 'admin/command.c'),
         'route': found_in(r'zk_http_route_t\)\{(?:\.path = )?"(/\w*)"', 'admin/*.c', 'server/*.c'),
-        'survey': found_in(r'^    \[ZK_SURVEY_(\w+)\] =', 'replica/survey_kinds.c'),
+        'survey': found_in(r'^    \[ZK_SURVEY_(\w+)\] =', 'replica/diagnostics/survey_kinds.c'),
         'order': found_in(r'^    ZK_ORDER_(\w+)', 'wire/maintenance.h'),
         'console': [method + ' ' + name for name, method in found_in(r'^    \{"(\w+)", ZK_HTTP_(\w+),', 'console/console.c')],
     }.items() for name in names} | {'route /', 'reload', 'setquota', 'delquota'}

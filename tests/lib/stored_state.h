@@ -2,7 +2,7 @@
 #ifndef ZK_TEST_STORED_STATE_H
 #define ZK_TEST_STORED_STATE_H
 
-#include "replica/load_past.h"
+#include "replica/snapshots/load_past.h"
 
 static inline bool zk_test_lacks_change(const void *logs, zk_mark_t change, bool *is_logged)
 {

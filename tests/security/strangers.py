@@ -219,7 +219,7 @@ def rows_of_the_source():
     route_pattern = r'zk_http_route_t\)\{(?:\.path = )?"(/[^"]*)"'
     return {kind + ' ' + name for kind, names in {
         'op': set(found_in(r'^ZK_(?:WRITE_)?OPCODE\(ZK_OP_(\w+)', 'wire/opcodes.def')) - {'MAINTENANCE', 'SURVEY'},
-        'survey': found_in(r'\[ZK_SURVEY_(\w+)\] =', 'replica/survey_kinds.c'),
+        'survey': found_in(r'\[ZK_SURVEY_(\w+)\] =', 'replica/diagnostics/survey_kinds.c'),
         'order': found_in(r'^    ZK_ORDER_(\w+)', 'wire/maintenance.h'),
         'word': found_in(r'^    \{"(\w{4})", ', 'admin/fourlw.c'),
         'permit': ['password'],

@@ -15,7 +15,7 @@
 #include <string.h>
 
 #include "base/mutation.h"
-#include "replica/load_past.h"
+#include "replica/snapshots/load_past.h"
 #include "store/snapshot_body.h"
 #include "wire/txn.h"
 

@@ -13,7 +13,7 @@
 #include <string.h>
 
 #include "base/mutation.h"
-#include "replica/load_past.h"
+#include "replica/snapshots/load_past.h"
 #include "sim/packets.h"
 #include "wire/codec.h"
 

@@ -14,7 +14,7 @@
  * Clocks may be wrong by 3 %, which is what the faults do to them. */
 #include "sim/sim.h"
 
-#include "replica/lease.h"
+#include "replica/sessions/lease.h"
 
 /* For this long after links have become fast again, their servers may not have measured it. */
 #define SLOW_LINKS_LINGER_US (3 * SIM_SECOND)

@@ -1,7 +1,7 @@
 /* draining.c -- runs scenarios in which a server lets its clients go: a drain, and a rebalance. */
 #include "sim/scenarios/story.h"
 
-#include "replica/shedding.h"
+#include "replica/sessions/shedding.h"
 
 /* Clients move only if they are let go. */
 static void staying(sim_config_t *config)

@@ -3,7 +3,7 @@
  * checkers/belief.c notices if the client could still believe in the session then. */
 #include "sim/scenarios/story.h"
 
-#include "replica/long_reads.h"
+#include "replica/requests/long_reads.h"
 
 /* Short ticks, because expiry is rounded up to one. */
 static void three(sim_config_t *config)

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "replica/shedding.h"
+#include "replica/sessions/shedding.h"
 #include "zab/preference.h"
 
 typedef struct preference_run {

@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "replica/recovery.h"
+#include "replica/snapshots/recovery.h"
 
 static zk_changes_response_t response;
 

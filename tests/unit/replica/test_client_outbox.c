@@ -1,7 +1,7 @@
 /* test_client_outbox.c -- tests the order of a client's buffered output. */
 #include "lib/zk_test.h"
 
-#include "replica/client_outbox.h"
+#include "replica/requests/client_outbox.h"
 
 static void assert_content(zk_buffer_t *buffer, const char *expected)
 {

@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "replica/inbox.h"
+#include "replica/requests/inbox.h"
 
 static int32_t post_changes(client_t *client)
 {

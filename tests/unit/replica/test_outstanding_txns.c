@@ -2,8 +2,8 @@
  * and which one answers a forwarded request. */
 #include "lib/zk_test.h"
 
-#include "replica/outstanding_txns.h"
-#include "replica/reply_order.h"
+#include "replica/requests/reply_order.h"
+#include "replica/writes/outstanding_txns.h"
 #include "wire/opcode.h"
 
 enum { MORE_THAN_FIT_AT_FIRST = 1000 };

@@ -2,7 +2,7 @@
 #include "lib/zk_test.h"
 
 #include "base/arena.h"
-#include "replica/pending.h"
+#include "replica/writes/pending.h"
 #include "tree/digest.h"
 
 static zk_tree_t *tree;

@@ -4,7 +4,7 @@
 #include <stdio.h>
 
 #include "auth/rate_rule.h"
-#include "replica/inbox.h"
+#include "replica/requests/inbox.h"
 
 static zk_rate_rule_t rules[2];
 static int pings; /* answers that `answers` has passed over */

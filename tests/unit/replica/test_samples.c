@@ -1,7 +1,7 @@
 /* test_samples.c -- tests that samples estimate a stream rightly, and that their number is bounded. */
 #include "lib/zk_test.h"
 
-#include "replica/samples.h"
+#include "replica/diagnostics/samples.h"
 #include "wire/top.h"
 
 enum { PER_SECOND = 256, KINDS = 3 };

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "lib/texts.h"
-#include "replica/stuck_clients.h"
+#include "replica/diagnostics/stuck_clients.h"
 
 enum { LIMIT = 200, CHILDREN = 30, LOG_INTERVAL_MS = 10000, FORGET_MS = 240000, RECORDS_MAX = 64 };
 

@@ -3,7 +3,7 @@
 
 #include <stdio.h>
 
-#include "replica/ranking.h"
+#include "replica/diagnostics/ranking.h"
 #include "wire/survey.h"
 
 static int32_t post(client_t *client, int32_t kind, const zk_record_desc_t *desc, const void *question)

@@ -1,7 +1,7 @@
 /* test_surveys.c -- tests the way of a survey between members, and what is said of those that do not answer. */
 #include "ensemble.h"
 
-#include "replica/surveys.h"
+#include "replica/diagnostics/surveys.h"
 #include "wire/survey.h"
 
 enum { SMALL_PACKET_BYTES = 1024, LOST = 1000 };
