@@ -8,7 +8,7 @@
  *
  * The client's text is always UTF-8; libedit needs a locale with the same encoding, so if the
  * user's has another, C.UTF-8 is used for characters. */
-#include "zkcli/edit.h"
+#include "zkcli/shell/edit.h"
 
 #include <errno.h>
 #include <histedit.h>
@@ -30,7 +30,7 @@
 #include "base/plat_terminal.h"
 #include "base/status.h"
 #include "base/utf8.h"
-#include "zkcli/choices.h"
+#include "zkcli/shell/choices.h"
 
 enum { RECALLED_MAX = 1000 };
 

@@ -1,5 +1,5 @@
 /* edit_none.c -- reads lines without editing, if libedit is missing. */
-#include "zkcli/edit.h"
+#include "zkcli/shell/edit.h"
 
 #include <sys/ioctl.h>
 #include <unistd.h>

@@ -1,7 +1,7 @@
 /* edit_console.c -- edits lines on the console of Windows.
  *
  * Keys come as input records; we wait for them together with the session's socket, so one thread
- * does everything (edit.h, invariant 1).  src/zkcli/line.c changes the line; this file maps a record
+ * does everything (edit.h, invariant 1).  src/zkcli/shell/line.c changes the line; this file maps a record
  * to a function of line.h, and displays the line in rows of the screen.
  *
  * The line is painted by calls of the console, row by row and not by escape sequences, which
@@ -16,7 +16,7 @@
 /* Included before APR, whose reduced windows.h lacks the definitions of keys. */
 #include "plat_win.h"
 
-#include "zkcli/edit.h"
+#include "zkcli/shell/edit.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -25,8 +25,8 @@
 #include "base/mask.h"
 #include "base/plat_terminal.h"
 #include "base/utf8.h"
-#include "zkcli/choices.h"
-#include "zkcli/line.h"
+#include "zkcli/shell/choices.h"
+#include "zkcli/shell/line.h"
 
 /* A socket is checked at least this often, in case its event is missed. */
 enum { WAIT_MS_MAX = 1000 };

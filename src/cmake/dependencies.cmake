@@ -162,7 +162,7 @@ elseif(ZK_CHECKSUM_BY STREQUAL deflate)
   target_link_libraries(zk_gzip_by INTERFACE zk_checksum_by)
 endif()
 
-# Line editing of zkcli (src/zkcli/edit.h): optional on POSIX, ours on Windows.
+# Line editing of zkcli (src/zkcli/shell/edit.h): optional on POSIX, ours on Windows.
 if(WIN32)
   set(ZK_EDIT_SOURCE ${PROJECT_SOURCE_DIR}/win/edit_console.c)
 else()

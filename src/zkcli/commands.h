@@ -5,7 +5,7 @@
 #include <stdbool.h>
 
 #include "cli/options.h"
-#include "zkcli/shell.h"
+#include "zkcli/shell/shell.h"
 
 /* Runs a command whose number of arguments fits its table; returns its exit code. */
 typedef int zk_cli_run_fn_t(zk_shell_t *shell, const zk_arguments_t *arguments);

@@ -2,7 +2,7 @@
 #include "zkcli/failure.h"
 
 #include "wire/code.h"
-#include "zkcli/shell.h"
+#include "zkcli/shell/shell.h"
 
 int zk_cli_fail(zk_shell_t *shell, int kind)
 {

@@ -12,7 +12,7 @@
 #include "cli/connect.h"
 #include "cli/program.h"
 #include "zkcli/dialect.h"
-#include "zkcli/words.h"
+#include "zkcli/shell/words.h"
 
 /* The tables of zkcli and its commands. */
 extern const zk_program_t zk_cli_program;

@@ -10,8 +10,8 @@
 #include "base/plat.h"
 #include "base/plat_terminal.h"
 #include "cli/output.h"
-#include "zkcli/edit.h"
-#include "zkcli/shell.h"
+#include "zkcli/shell/edit.h"
+#include "zkcli/shell/shell.h"
 
 enum { PROGRESS_AFTER_MS = 500, PROGRESS_EVERY_MS = 200, PROGRESS_BYTES_MAX = 200 };
 

@@ -13,9 +13,9 @@
 #include "base/version.h"
 #include "client/requests.h"
 #include "zkcli/commands.h"
-#include "zkcli/plain_input.h"
-#include "zkcli/shell.h"
-#include "zkcli/terminal.h"
+#include "zkcli/shell/plain_input.h"
+#include "zkcli/shell/shell.h"
+#include "zkcli/shell/terminal.h"
 
 enum { FIRST_PROMPT_WAIT_MS = 1000 };
 

@@ -2,7 +2,7 @@
 #ifndef ZK_ZKCLI_SUPERUSER_H
 #define ZK_ZKCLI_SUPERUSER_H
 
-#include "zkcli/shell.h"
+#include "zkcli/shell/shell.h"
 
 /* From now until zk_cli_end_superuser, use the password of each server that gives one (cli/owner.h).  Does nothing if
  * the user has authenticated.  It may move the session to a server of the connect string that gives one. */

@@ -9,7 +9,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "zkcli/shell.h"
+#include "zkcli/shell/shell.h"
 #include "wire/records.h"
 
 /* The longest list of children that a server of ours sends, with its header and stat. */

@@ -5,8 +5,8 @@
 
 #include "base/random.h"
 #include "lib/zk_test.h"
-#include "zkcli/backup_name.h"
-#include "zkcli/backup_retention.h"
+#include "zkcli/backup/backup_name.h"
+#include "zkcli/backup/backup_retention.h"
 
 #define DAY_MS (INT64_C(24) * 3600 * 1000)
 #define FIRST_MS INT64_C(1798080000000)

@@ -1,5 +1,5 @@
 /* test_choices.c -- tests how Tab completes a word from its candidates, and lists them. */
-#include "zkcli/choices.h"
+#include "zkcli/shell/choices.h"
 
 #include <string.h>
 #include <apr_strings.h>

@@ -1,6 +1,6 @@
 /* test_history.c -- tests the history of earlier runs: its file, which lines are kept, and how
  * many. */
-#include "zkcli/history.h"
+#include "zkcli/shell/history.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -1,5 +1,5 @@
 /* test_line.c -- tests editing a line with the functions that the keys call. */
-#include "zkcli/line.h"
+#include "zkcli/shell/line.h"
 
 #include <stdio.h>
 #include <string.h>

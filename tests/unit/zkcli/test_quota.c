@@ -1,5 +1,5 @@
 /* test_quota.c -- tests reading and writing the text of a quota, with texts that upstream wrote. */
-#include "zkcli/quota.h"
+#include "zkcli/znodes/quota.h"
 
 #include "lib/texts.h"
 #include "lib/zk_test.h"

@@ -1,5 +1,5 @@
 /* test_shell.c -- tests the options of zkcli, and commands that need no server. */
-#include "zkcli/shell.h"
+#include "zkcli/shell/shell.h"
 
 #include <string.h>
 #include <apr_file_io.h>

@@ -1,6 +1,6 @@
 /* test_spelling.c -- tests paths with control characters, which are printed in a form that can be
  * typed. */
-#include "zkcli/spelling.h"
+#include "zkcli/shell/spelling.h"
 
 #include <string.h>
 #include <apr_strings.h>

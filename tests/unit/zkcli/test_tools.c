@@ -6,7 +6,7 @@
 #include <apr_strings.h>
 
 #include "zkcli/commands.h"
-#include "zkcli/lines.h"
+#include "zkcli/shell/lines.h"
 #include "lib/zk_test.h"
 
 static bool below(const char *path, const char *root)

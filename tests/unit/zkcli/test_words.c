@@ -1,7 +1,7 @@
 /* test_words.c -- tests splitting lines into words, and parsing them by the table of commands.
  *
  * The expected values are those of upstream's command line. */
-#include "zkcli/words.h"
+#include "zkcli/shell/words.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,0 +1,44 @@
+/* lines.h -- reads lines from a file, or from standard input while the session is kept alive. */
+#ifndef ZK_ZKCLI_SHELL_LINES_H
+#define ZK_ZKCLI_SHELL_LINES_H
+
+#include <stdbool.h>
+#include <stdint.h>
+#include <apr_file_io.h>
+
+#include "base/buffer.h"
+#include "base/bytes.h"
+#include "base/decode.h"
+#include "base/queue.h"
+#include "zkcli/shell/shell.h"
+
+typedef struct zk_cli_lines {
+    zk_shell_t *shell;
+    apr_file_t *file;   /* or NULL */
+    zk_queue_t *chunks; /* of standard input, or NULL */
+    zk_buffer_t buffer; /* bytes read and not yet returned */
+    size_t taken;       /* bytes of the line returned last, still at the beginning */
+    bool has_ended;
+    bool is_text; /* it is read by lines, and converted from UTF-16 */
+    zk_transcoder_t transcoder;
+    apr_status_t rv; /* of reading */
+    int64_t number;  /* of the line returned last, from 1 */
+} zk_cli_lines_t;
+
+/* Open file NAME, or standard input where NAME is NULL.  Memory that outlives the scratch pool
+ * belongs to the thread that reads standard input. */
+apr_status_t zk_cli_lines_open(zk_cli_lines_t *lines, zk_shell_t *shell, const char *name);
+
+/* The next line, without its line end, valid until the next call.  False at the end (rv has the
+ * status), for a line that is too long (rv is APR_ENOSPC), and after Ctrl+C. */
+bool zk_cli_lines_next(zk_cli_lines_t *lines, zk_str_t *line);
+
+/* Read all of the input into the buffer, instead of line by line; APR_ENOSPC if it has more than BYTES_MAX. */
+apr_status_t zk_cli_lines_read_all(zk_cli_lines_t *lines, size_t bytes_max);
+
+/* Start again at the beginning; for files only. */
+apr_status_t zk_cli_lines_rewind(zk_cli_lines_t *lines);
+
+void zk_cli_lines_close(zk_cli_lines_t *lines);
+
+#endif
