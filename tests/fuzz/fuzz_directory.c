@@ -12,7 +12,7 @@
 #include "base/plat.h"
 #include "store/extra.h"
 #include "store/owner.h"
-#include "zktool/archive_files.h"
+#include "zktool/history/archive_files.h"
 
 static void read_metadata(const char *dir, apr_pool_t *pool)
 {

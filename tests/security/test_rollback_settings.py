@@ -1,6 +1,6 @@
 """test_rollback_settings.py -- runs ZooKeeper with every setting that `zktool check --for java` passes, and checks that others fail.
 
-The settings come from the tables of src/zktool/java_verified.c. Each round sets them all at once: booleans alternate, and a
+The settings come from the tables of src/zktool/check/java_verified.c. Each round sets them all at once: booleans alternate, and a
 setting with a list of values takes the next one. ZooKeeper must then join Paddock servers and serve a write."""
 
 import contextlib
@@ -20,7 +20,7 @@ from harness.waiting import wait_for
 pytestmark = pytest.mark.apart('the test chooses all settings')
 
 ROOT = Path(options.ROOT)
-TABLES = re.sub(r'"\n +"', '', (ROOT / 'src/zktool/java_verified.c').read_text())
+TABLES = re.sub(r'"\n +"', '', (ROOT / 'src/zktool/check/java_verified.c').read_text())
 ANY_VALUE = ' '.join(re.findall(r'"(.*)"', re.search(r'any_value\[\] = \{(.*?)\};', TABLES, re.S)[1])).split()
 CHOICES = {key: [values.replace(' ', ',')] if syntax == 'LIST' else values.split()
            for syntax, keys, values in re.findall(r'\{SYNTAX_(\w+), "(.*?)",\s+"(.*?)"\}', TABLES) for key in keys.split()}

@@ -5,7 +5,7 @@
 #include <apr_file_io.h>
 
 #include "store/datadir.h"
-#include "zktool/java.h"
+#include "zktool/check/java.h"
 #include "zktool/tool.h"
 #include "wire/opcode.h"
 

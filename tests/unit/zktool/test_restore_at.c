@@ -11,7 +11,7 @@
 #include <apr_strings.h>
 
 #include "base/plat.h"
-#include "zktool/new_epoch.h"
+#include "zktool/restore/new_epoch.h"
 
 static const char *data_dir(void)
 {

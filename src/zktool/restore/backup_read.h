@@ -1,0 +1,14 @@
+/* backup_read.h -- reads a snapshot whose name may not match its compression, such as a renamed backup. */
+#ifndef ZK_ZKTOOL_RESTORE_BACKUP_READ_H
+#define ZK_ZKTOOL_RESTORE_BACKUP_READ_H
+
+#include "store/snapshot_read.h"
+
+/* As zk_snapshot_read, but the content of PATH decides its compression. */
+apr_status_t zk_tool_read_backup(const char *path, int64_t string_bytes_max, const zk_store_sink_t *sink,
+                                 zk_snapshot_info_t *info, apr_pool_t *scratch, zk_note_t *note);
+
+/* True if PATH is named or begins like a compressed snapshot, or ends like an uncompressed one. */
+bool zk_tool_looks_like_backup(const char *path, apr_pool_t *scratch);
+
+#endif
