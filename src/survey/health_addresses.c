@@ -87,7 +87,7 @@ static const char *find_effect(const zk_health_t *health, const zk_health_member
     if (is_local_only(item))
         return apr_psprintf(health->pool, "the address %s:%d, which only local plaintext clients can use",
                             member->client_host, (int)member->client_port);
-    if (!zk_member_has_port(member, false)) /* in a static list, replica/writes/config_node.c adds a server's own port */
+    if (!zk_member_has_port(member, false)) /* in a static list, config_node.c adds a server's own port */
         return health->list->version != 0 ? "no address, so they use only the other servers" : NULL;
     *level = ZK_HEALTH_NOTE;
     if (item->secure_port > 0)
