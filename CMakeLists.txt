@@ -6,7 +6,7 @@
 #          ZK_FUZZ=ON                               build tests/fuzz with libFuzzer (clang)
 #          ZK_STATIC=ON                             programs that need no library (zkserver, zkcli, zktool)
 #          ZK_NOTICES=ON                            install the licences of static libraries (installer/documents.cmake)
-#          ZK_TLS=OFF, ZK_HTTP=OFF                  do without them; else a missing OpenSSL 3 or llhttp is an error
+#          ZK_HTTP=OFF                              no HTTP; otherwise a missing llhttp is an error
 #          ZK_TESTS=OFF                             programs only; CUnit is then not needed
 #
 # Inside another project (add_subdirectory, FetchContent) there is only the client library, paddock::paddock, which
@@ -31,7 +31,6 @@ endif()
 option(ZK_TESTS "build the unit tests (needs CUnit)" ON)
 option(ZK_FUZZ "build the fuzz targets (needs clang)" OFF)
 option(ZK_STRICT "warnings of the compiler are errors, as in our own tests" OFF)
-option(ZK_TLS "build with TLS (needs OpenSSL 3)" ON)
 option(ZK_HTTP "build with HTTP: console, admin port, metrics (needs llhttp)" ON)
 option(ZK_STATIC "link the programs statically" OFF)
 set(ZK_LTO OFF CACHE STRING "link-time optimisation, as in the Linux packages: ON (needs GCC), OFF or AUTO")

@@ -67,16 +67,13 @@ fail() {
 # CMake decides what is missing: a library may be present without its package.
 step "Checking the build dependencies" "$here/unix/setup.sh" || echo "  The installation failed; trying to build with what is present."
 
-# Each run looks for HTTP and TLS again.  The user's options come last, so that -DZK_HTTP=ON makes HTTP a requirement.
-http=ON tls=ON llhttp=''
+# Each run looks for llhttp again.  The user's options come last, so that -DZK_HTTP=ON makes HTTP a requirement.
+http=ON llhttp=''
 until step Configuring cmake -S "$here" -B "$here/build" -DCMAKE_BUILD_TYPE=RelWithDebInfo -DZK_TESTS=OFF -DZK_LTO=AUTO \
-    -DZK_HTTP=$http -DZK_TLS=$tls ${llhttp:+"-DLLHTTP_SOURCE_DIR=$llhttp/src" "-DLLHTTP_INCLUDE_DIR=$llhttp/include"} "$@"; do
-    if [ $tls = ON ] && grep -q 'needs OpenSSL 3' "$build_log"; then
-        echo "OpenSSL 3 is not installed; building without TLS"
-        tls=OFF
-    elif [ $http = OFF ] || [ -n "$llhttp" ] || ! grep -q 'needs llhttp' "$build_log"; then
+    -DZK_HTTP=$http ${llhttp:+"-DLLHTTP_SOURCE_DIR=$llhttp/src" "-DLLHTTP_INCLUDE_DIR=$llhttp/include"} "$@"; do
+    if [ $http = OFF ] || [ -n "$llhttp" ] || ! grep -q 'needs llhttp' "$build_log"; then
         fail "The configuration failed. The build needs a C11 compiler, make, CMake 3.20, pkg-config,
-and the headers of APR, zlib and OpenSSL."
+and the headers of APR, zlib and OpenSSL 3."
     elif step "Downloading llhttp, which is not installed" cmake -DBUILD="$here/build" -P "$here/unix/fetch-llhttp.cmake"; then
         llhttp=$here/build/llhttp
     else
@@ -176,7 +173,6 @@ fi
 This build has no HTTP (console, admin server, Prometheus metrics), because llhttp is missing.
 Install llhttp or download it, and run this script again. The URL is in $build_log
 EOF
-[ $tls = ON ] || printf '\nThis build has no TLS, because OpenSSL 3 is missing. Install it, and run this script again.\n'
 
 cat <<EOF
 

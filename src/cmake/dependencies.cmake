@@ -1,5 +1,4 @@
-# Finds the libraries that we need: APR, zlib, OpenSSL, llhttp, CUnit for tests.  ZK_HAS_TLS and ZK_HAS_HTTP tell what
-# the build has; it lacks one of them only if ZK_TLS or ZK_HTTP is OFF.  On Windows OpenSSL serves for nothing but TLS.
+# Finds the libraries.  docs/developing/building.md says which are optional.
 include(${CMAKE_CURRENT_LIST_DIR}/library_folders.cmake)
 if(MINGW AND CMAKE_EXE_LINKER_FLAGS MATCHES "(^| )-static( |$)") # MSYS2 also has import libraries, which CMake prefers
   set(CMAKE_FIND_LIBRARY_SUFFIXES .a)
@@ -14,6 +13,14 @@ elseif(ZK_STATIC AND NOT WIN32) # programs without libraries, for images that ho
 endif()
 find_package(Threads REQUIRED)
 find_package(ZLIB REQUIRED)
+find_package(OpenSSL 3 COMPONENTS SSL Crypto)
+if(NOT OPENSSL_FOUND)
+  foreach(name OPENSSL_INCLUDE_DIR OPENSSL_SSL_LIBRARY OPENSSL_CRYPTO_LIBRARY) # the next attempt searches again
+    unset(${name} CACHE)
+  endforeach()
+  message(FATAL_ERROR "Paddock needs OpenSSL 3 or later.  Install it (RHEL 8: openssl3-devel, from EPEL), or name its "
+    "directory with -DOPENSSL_ROOT_DIR=DIRECTORY")
+endif()
 if(NOT WIN32 AND NOT ZK_STATIC) # the mechanisms of Cyrus SASL are plugins
   find_package(PkgConfig REQUIRED)
   pkg_check_modules(SASL IMPORTED_TARGET libsasl2)
@@ -49,45 +56,19 @@ if(WIN32)
   target_compile_definitions(zk_deps INTERFACE APR_DECLARE_STATIC)
   target_link_libraries(zk_deps INTERFACE ${APR_LIBRARY} ws2_32 mswsock rpcrt4 iphlpapi bcrypt
     psapi shell32 advapi32 crypt32)
-  find_package(OpenSSL COMPONENTS SSL Crypto)
-  if(OPENSSL_FOUND) # what a static libcrypto needs
-    set_property(TARGET OpenSSL::Crypto APPEND PROPERTY INTERFACE_LINK_LIBRARIES ws2_32 crypt32 advapi32 user32)
-  endif()
+  set_property(TARGET OpenSSL::Crypto APPEND PROPERTY INTERFACE_LINK_LIBRARIES ws2_32 crypt32 advapi32 user32)
 else()
   find_package(PkgConfig REQUIRED)
   pkg_check_modules(APR REQUIRED IMPORTED_TARGET apr-1)
-  find_package(OpenSSL REQUIRED COMPONENTS SSL Crypto)
   target_link_libraries(zk_deps INTERFACE PkgConfig::APR)
   if(ZK_STATIC)
     target_link_libraries(zk_deps INTERFACE ${APR_STATIC_LIBRARIES})
   endif()
 endif()
 
-if(OPENSSL_FOUND)
-  target_link_libraries(zk_deps INTERFACE OpenSSL::SSL OpenSSL::Crypto)
-endif()
+target_link_libraries(zk_deps INTERFACE OpenSSL::SSL OpenSSL::Crypto)
 if(MINGW) # the stack protector's runtime: after all libraries that use it, and static, to avoid libssp-0.dll
   string(PREPEND CMAKE_C_STANDARD_LIBRARIES "-l:libssp.a ")
-endif()
-set(ZK_HAS_TLS OFF)
-if(DEFINED ZK_TLS AND NOT ZK_TLS)
-  message(STATUS "Paddock is built without TLS, because ZK_TLS is OFF")
-elseif(OPENSSL_FOUND AND NOT OPENSSL_VERSION VERSION_LESS 3.0)
-  set(ZK_HAS_TLS ON)
-else()
-  set(found "none")
-  if(OPENSSL_FOUND)
-    set(found "${OPENSSL_VERSION} in ${OPENSSL_INCLUDE_DIR}")
-  endif()
-  foreach(name OPENSSL_INCLUDE_DIR OPENSSL_SSL_LIBRARY OPENSSL_CRYPTO_LIBRARY) # the next attempt searches again
-    unset(${name} CACHE)
-  endforeach()
-  set(severity FATAL_ERROR)
-  if(ZK_IS_EMBEDDED) # the other project may have no use for TLS
-    set(severity WARNING)
-  endif()
-  message(${severity} "TLS needs OpenSSL 3 or later; found: ${found}.  Install it (RHEL 8: openssl3-devel, of EPEL), "
-    "name its folder with -DOPENSSL_ROOT_DIR=FOLDER, or build without TLS: -DZK_TLS=OFF")
 endif()
 
 # Some 32-bit processors have no instructions for 64-bit atomics.

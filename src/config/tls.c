@@ -220,18 +220,13 @@ void zk_config_tls_settings(zk_tls_settings_t *settings, const zk_config_t *conf
 
 /* Refuse with what the failing call wrote into NOTE, which begins with the key.  CAUSE is the key that asks
  * for TLS. */
-static apr_status_t refuse(const zk_config_t *config, const char *name, const char *cause,
-                           apr_status_t status, zk_note_t *note)
+static apr_status_t refuse(const zk_config_t *config, const char *name, const char *cause, zk_note_t *note)
 {
     const char *text = apr_pstrdup(config->pool, note->text);
     size_t length = strcspn(text, ": ");
     const char *key = apr_pstrmemdup(config->pool, text, length);
     config_place_t place = zk_config_place(config, name, cause);
 
-    if (status == ZK_E_UNSUPPORTED && strncmp(text, "ssl.", 4) != 0)
-        return zk_config_refuse(&place, note,
-                                "this program was built without TLS: use a build with OpenSSL, or "
-                                "remove the key");
     if (strncmp(text, "ssl.", 4) == 0) {
         place = zk_config_place(config, name, key);
         text += text[length] == ':' ? length + 2 : 0;
@@ -305,7 +300,7 @@ apr_status_t zk_config_create_tls(zk_config_t *config, zk_tls_t **tls,
                       "-Djavax.net.ssl.trustStore is trusted ('%s')",
                       settings->prefix, settings->trust.path);
     if (rv != APR_SUCCESS)
-        return refuse(config, name, cause, rv, note);
+        return refuse(config, name, cause, note);
     say_expired(config, settings, *tls);
     say_unwise(config, settings, *tls);
     say_exposed(config, settings->prefix, "keyStore.location", settings->key.path);

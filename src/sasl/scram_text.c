@@ -92,30 +92,30 @@ apr_status_t zk_scram_write_random(zk_buffer_t *out, zk_note_t *note)
 apr_status_t zk_scram_prove(zk_scram_proofs_t *proofs, const char *password, zk_str_t salt,
                             int32_t iterations, zk_str_t messages, zk_note_t *note)
 {
-    uint8_t salted[PLAT_HMAC_BYTES], client_key[PLAT_HMAC_BYTES], server_key[PLAT_HMAC_BYTES];
+    uint8_t salted[ZK_HMAC_BYTES], client_key[ZK_HMAC_BYTES], server_key[ZK_HMAC_BYTES];
     uint8_t stored_key[PLAT_DIGEST_BYTES_MAX];
     size_t size;
 
-    if (!plat_pbkdf2(salted, password, salt, iterations) ||
-        !plat_hmac(client_key, salted, zk_str("Client Key")) ||
-        !plat_hmac(server_key, salted, zk_str("Server Key")) ||
+    if (!zk_pbkdf2(salted, password, salt, iterations) ||
+        !zk_hmac(client_key, salted, zk_str("Client Key")) ||
+        !zk_hmac(server_key, salted, zk_str("Server Key")) ||
         plat_digest_kind(PLAT_DIGEST_SHA256, client_key, sizeof(client_key), stored_key, &size) !=
             APR_SUCCESS ||
-        !plat_hmac(proofs->client, stored_key, messages) ||
-        !plat_hmac(proofs->server, server_key, messages))
+        !zk_hmac(proofs->client, stored_key, messages) ||
+        !zk_hmac(proofs->server, server_key, messages))
         return zk_note(note, ZK_E_UNSUPPORTED, "SCRAM-SHA-256: this system refuses to compute it");
-    for (size_t i = 0; i < PLAT_HMAC_BYTES; i++)
+    for (size_t i = 0; i < ZK_HMAC_BYTES; i++)
         proofs->client[i] ^= client_key[i];
     return APR_SUCCESS;
 }
 
-bool zk_scram_is_proof(zk_str_t text, const uint8_t proof[PLAT_HMAC_BYTES])
+bool zk_scram_is_proof(zk_str_t text, const uint8_t proof[ZK_HMAC_BYTES])
 {
     zk_buffer_t given = ZK_BUFFER_INIT;
-    bool is_whole = zk_scram_read_base64(&given, text) && zk_buffer_size(&given) == PLAT_HMAC_BYTES;
+    bool is_whole = zk_scram_read_base64(&given, text) && zk_buffer_size(&given) == ZK_HMAC_BYTES;
     unsigned difference = 0;
 
-    for (size_t i = 0; is_whole && i < PLAT_HMAC_BYTES; i++)
+    for (size_t i = 0; is_whole && i < ZK_HMAC_BYTES; i++)
         difference |= (unsigned)(zk_buffer_bytes(&given)[i] ^ proof[i]);
     zk_buffer_free(&given);
     return is_whole && difference == 0;

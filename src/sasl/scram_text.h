@@ -11,13 +11,13 @@
 #ifndef ZK_SASL_SCRAM_TEXT_H
 #define ZK_SASL_SCRAM_TEXT_H
 
-#include "base/plat_hmac.h"
+#include "base/openssl.h"
 
 enum { ZK_SCRAM_ITERATIONS = 4096, ZK_SCRAM_ITERATIONS_MAX = 65536 };
 
 /* What proves a password in one login. */
 typedef struct zk_scram_proofs {
-    uint8_t client[PLAT_HMAC_BYTES], server[PLAT_HMAC_BYTES];
+    uint8_t client[ZK_HMAC_BYTES], server[ZK_HMAC_BYTES];
 } zk_scram_proofs_t;
 
 /* The content of BUFFER, never null. */
@@ -41,6 +41,6 @@ apr_status_t zk_scram_prove(zk_scram_proofs_t *proofs, const char *password, zk_
                             int32_t iterations, zk_str_t messages, zk_note_t *note);
 
 /* Is TEXT the base64 of PROOF?  The time does not tell where they differ. */
-bool zk_scram_is_proof(zk_str_t text, const uint8_t proof[PLAT_HMAC_BYTES]);
+bool zk_scram_is_proof(zk_str_t text, const uint8_t proof[ZK_HMAC_BYTES]);
 
 #endif

@@ -9,6 +9,7 @@
 #include <openssl/err.h>
 #include <openssl/x509v3.h>
 
+#include "base/openssl.h"
 #include "tls/library.h"
 #include "tls/names.h"
 #include "tls/roles.h"
@@ -258,7 +259,7 @@ apr_status_t zk_tls_contexts_create(zk_tls_contexts_t *contexts, const zk_tls_se
     apr_status_t rv = APR_SUCCESS;
 
     memset(contexts, 0, sizeof(*contexts));
-    zk_tls_library_start();
+    zk_openssl_start();
     for (zk_tls_role_t role = ZK_TLS_AS_SERVER; rv == APR_SUCCESS && role <= last; role++)
         rv = create_context(contexts, role, settings, warnings, note);
     if (is_shared)

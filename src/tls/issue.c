@@ -11,6 +11,7 @@
 #include <openssl/x509v3.h>
 
 #include "base/host.h"
+#include "base/openssl.h"
 #include "tls/library.h"
 #include "tls/stores.h"
 
@@ -196,6 +197,6 @@ static apr_status_t issue(zk_tls_pair_t *pair, const zk_tls_request_t *request,
 apr_status_t zk_tls_issue(zk_tls_pair_t *pair, const zk_tls_request_t *request,
                           const zk_tls_pair_t *authority, apr_pool_t *pool, zk_note_t *note)
 {
-    zk_tls_library_start();
+    zk_openssl_start();
     return issue(pair, request, authority, pool, note);
 }

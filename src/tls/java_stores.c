@@ -15,7 +15,7 @@
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
 
-#include "tls/library.h"
+#include "base/openssl.h"
 #include "tls/stores.h"
 
 #define PEM_KEYS "RSA prime256v1 secp384r1 secp521r1"
@@ -285,7 +285,7 @@ const char *zk_tls_check_java_store(const zk_tls_store_t *store, const char *nam
     const char *reason = NULL;
     zk_note_t note = {""};
 
-    zk_tls_library_start();
+    zk_openssl_start();
     check.source.layout = &check.layout;
     if (zk_tls_source_read(&check.content, &check.source, pool, &note) != APR_SUCCESS) {
         zk_tls_content_free(&check.content);

@@ -1,17 +1,10 @@
-/* library.c -- starts OpenSSL, and keeps it from files that other users may write. */
+/* library.c -- keeps OpenSSL from files that other users may write. */
 #include "tls/library.h"
 
 #include <stdlib.h>
 #include <openssl/provider.h>
 
 #include "base/plat.h"
-
-void zk_tls_library_start(void)
-{
-    /* The first choice holds for the process.  If this fails, so does the next function, and is reported. */
-    if (!plat_openssl_folder_is_safe())
-        (void)OPENSSL_init_crypto(OPENSSL_INIT_NO_LOAD_CONFIG, NULL);
-}
 
 OSSL_PROVIDER *zk_tls_library_load_provider(OSSL_LIB_CTX *context, const char *name)
 {

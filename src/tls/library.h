@@ -1,12 +1,8 @@
-/* library.h -- starts OpenSSL, and keeps it from files that other users may write. */
+/* library.h -- keeps OpenSSL from files that other users may write. */
 #ifndef ZK_TLS_LIBRARY_H
 #define ZK_TLS_LIBRARY_H
 
 #include <openssl/ssl.h>
-
-/* Call this before the first function of OpenSSL, which would load a configuration and the modules that it names.
- * Any thread may, and again. */
-void zk_tls_library_start(void);
 
 /* Let CONTEXT trust the authorities of SSL_CERT_FILE and SSL_CERT_DIR, or else those in OpenSSL's own folder if that
  * is safe. */

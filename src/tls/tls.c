@@ -11,11 +11,6 @@
 
 enum { READS_MAX = 3 };
 
-bool zk_tls_is_available(void)
-{
-    return true;
-}
-
 /* ---- settings ---- */
 
 static void copy_text(const char **text, apr_pool_t *pool)

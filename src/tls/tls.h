@@ -59,11 +59,7 @@ typedef struct zk_tls_settings {
     const zk_tls_t *names_by;
 } zk_tls_settings_t;
 
-/* Can this build do TLS? */
-bool zk_tls_is_available(void);
-
-/* Read the files of SETTINGS, which are copied.  ZK_E_UNSUPPORTED: this build has no TLS.  Otherwise NOTE
- * names the key that is wrong, and what helps. */
+/* Read the files of SETTINGS, which are copied.  After a failure, NOTE names the key that is wrong, and what helps. */
 apr_status_t zk_tls_create(zk_tls_t **tls, const zk_tls_settings_t *settings, zk_note_t *note);
 
 /* No stream may be open any more. */

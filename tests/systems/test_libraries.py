@@ -1,4 +1,4 @@
-"""Tests that a build lacks TLS or HTTP only on request, and that libraries are found where other systems keep them."""
+"""Tests that a build never lacks TLS, lacks HTTP only on request, and that libraries are found where other systems keep them."""
 
 import re
 from pathlib import Path
@@ -20,7 +20,7 @@ def configure(folder, *words, code=0):
         set(CMAKE_HAVE_LIBC_PTHREAD ON)
         option(ZK_HTTP "" ON)
         include({options.ROOT}/src/cmake/dependencies.cmake)
-        message("TLS ${{ZK_HAS_TLS}}, HTTP ${{ZK_HAS_HTTP}}, OpenSSL in ${{OPENSSL_INCLUDE_DIR}}.")''')
+        message("HTTP ${{ZK_HAS_HTTP}}, OpenSSL in ${{OPENSSL_INCLUDE_DIR}}.")''')
     done = run('cmake', '-S', folder, '-B', folder + '/build', '-DCMAKE_LIBRARY_ARCHITECTURE=' + multiarch(), *words,
                code=code, merged=True, seconds=COMPILER_SECONDS)
     return ' '.join(done.stdout.split())
@@ -39,26 +39,24 @@ def make_openssl(include, lib, definition):
         (lib / name).touch()
 
 
-def test_an_old_openssl_stops_the_build_until_version_3_is_beside_it_or_tls_is_switched_off(folder):
+def test_an_old_openssl_stops_the_build_until_version_3_is_beside_it(folder):
     root = Path(folder, 'root')
     make_openssl(root / 'usr/include', root / 'usr/lib', 'OPENSSL_VERSION_NUMBER 0x101010bfL')
     said = configure(folder, f'-DCMAKE_FIND_ROOT_PATH={root}', code=1)
-    assert 'TLS needs OpenSSL 3 or later; found: 1.1.1k' in said and '-DZK_TLS=OFF' in said
+    assert 'needs OpenSSL 3 or later' in said and '1.1.1k' in said
     make_openssl(root / 'usr/include/openssl3', root / 'usr/lib64/openssl3', 'OPENSSL_VERSION_STR "3.2.2"')
-    assert f'TLS ON, HTTP ON, OpenSSL in {root}/usr/include/openssl3.' in configure(folder)
-    said = configure(folder, '-DZK_TLS=OFF')
-    assert 'built without TLS' in said and 'TLS OFF, HTTP ON' in said
+    assert f'HTTP ON, OpenSSL in {root}/usr/include/openssl3.' in configure(folder)
 
 
 def test_a_missing_llhttp_stops_the_build_until_it_is_named_or_http_is_switched_off(folder):
     said = configure(folder, '-DLLHTTP_SOURCE_DIR=', '-DLLHTTP_LIBRARY=', code=1)
     assert 'needs llhttp' in said and '-DZK_HTTP=OFF' in said
     said = configure(folder, '-DZK_HTTP=OFF')
-    assert 'built without HTTP' in said and 'TLS ON, HTTP OFF' in said
+    assert 'built without HTTP' in said and 'HTTP OFF' in said
     for name in ('src/api.c', 'src/http.c', 'src/llhttp.c', 'include/llhttp.h'):  # as in a release of llhttp
         Path(folder, name).parent.mkdir(exist_ok=True)
         Path(folder, name).touch()
-    assert 'TLS ON, HTTP ON' in configure(folder, '-DZK_HTTP=ON', f'-DLLHTTP_SOURCE_DIR={folder}/src')
+    assert 'HTTP ON' in configure(folder, '-DZK_HTTP=ON', f'-DLLHTTP_SOURCE_DIR={folder}/src')
 
 
 @pytest.mark.needs('readelf')

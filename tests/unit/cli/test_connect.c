@@ -53,10 +53,10 @@ static void tls_is_never_left_out_when_it_is_asked_for(void)
     set_property("zookeeper.client.secure", "true");
     set_property("zookeeper.ssl.trustStore.location", "/none/ca.pem");
     CU_ASSERT_FALSE(prepare());
-    CU_ASSERT_PTR_NOT_NULL(strstr(note.text, zk_tls_is_available() ? "/none/ca.pem" : "no TLS"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "/none/ca.pem"));
     options.ca = "/none/other.pem"; /* an option counts more than a property */
     CU_ASSERT_FALSE(prepare());
-    CU_ASSERT_PTR_NOT_NULL(strstr(note.text, zk_tls_is_available() ? "/none/other.pem" : "no TLS"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(note.text, "/none/other.pem"));
 }
 
 static void a_user_needs_a_password(void)

@@ -36,7 +36,7 @@ static void files_for_tls_that_cannot_be_used_are_refused_at_once(void)
     CU_ASSERT_EQUAL(errno, EINVAL);
     CU_ASSERT_FALSE(
         zk_api_read_cert(&tls, "/none/ca.pem,/none/c.crt,/none/c.key,secret", 0, keep_log));
-    CU_ASSERT_PTR_NOT_NULL(strstr(logged, zk_tls_is_available() ? "/none/" : "no TLS"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(logged, "/none/"));
     CU_ASSERT_PTR_NULL(strstr(logged, "secret"));
 }
 
@@ -67,8 +67,6 @@ static void a_handshake_has_a_state_and_its_failure_a_result(void)
     zhandle_t *zh = zookeeper_init_ssl(apr_psprintf(zk_test_pool(), "127.0.0.1:%d", port), "", NULL,
                                        SCRIPT_TIMEOUT_MS, NULL, NULL, ZOO_EVENT_LOOP | ZOO_NO_LOG_CLIENTENV);
 
-    if (!zk_tls_is_available())
-        return;
     CU_ASSERT_PTR_NOT_NULL_FATAL(zh);
     for (int i = 0; i < ZK_TEST_WAIT_MS && rc == ZOK; i++) {
         if (accepted == NULL)

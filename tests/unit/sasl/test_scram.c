@@ -15,12 +15,12 @@ static const char *text_of(zk_str_t text)
                           zk_str_size(text));
 }
 
-static const char *base64_of(const uint8_t proof[PLAT_HMAC_BYTES])
+static const char *base64_of(const uint8_t proof[ZK_HMAC_BYTES])
 {
     zk_buffer_t out = ZK_BUFFER_INIT;
     const char *text;
 
-    zk_base64_encode(&out, proof, PLAT_HMAC_BYTES);
+    zk_base64_encode(&out, proof, ZK_HMAC_BYTES);
     text = text_of(zk_scram_text(&out));
     zk_buffer_free(&out);
     return text;

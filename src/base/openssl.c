@@ -1,42 +1,17 @@
-/* plat_digest.c -- makes random bytes and digests on POSIX systems. */
-#include "base/plat.h"
-
-#include <errno.h>
-#include <unistd.h>
-#if defined(__linux__) || defined(__APPLE__)
-#include <sys/random.h>
-#endif
+/* openssl.c -- computes digests, HMAC-SHA-256 and PBKDF2 with OpenSSL. */
+#include "base/openssl.h"
 
 #include <openssl/evp.h>
+#include <openssl/hmac.h>
 
+#include "base/plat.h"
 #include "base/status.h"
 
-apr_status_t plat_random_bytes(void *bytes, size_t length)
+void zk_openssl_start(void)
 {
-    uint8_t *at = bytes;
-
-#ifdef __linux__
-    while (length > 0) {
-        ssize_t got = getrandom(at, length, 0);
-
-        if (got < 0 && errno == EINTR)
-            continue;
-        if (got < 0)
-            return errno;
-        at += got;
-        length -= (size_t)got;
-    }
-#else
-    while (length > 0) {
-        size_t part = length < 256 ? length : 256; /* getentropy's limit */
-
-        if (getentropy(at, part) != 0)
-            return errno;
-        at += part;
-        length -= part;
-    }
-#endif
-    return APR_SUCCESS;
+    /* The first choice holds for the process.  If this fails, so does the next function, and is reported. */
+    if (!plat_openssl_folder_is_safe())
+        (void)OPENSSL_init_crypto(OPENSSL_INIT_NO_LOAD_CONFIG, NULL);
 }
 
 /* NULL where libcrypto does not have KIND. */
@@ -76,10 +51,12 @@ static const EVP_MD *digest_method(plat_digest_kind_t kind)
 apr_status_t plat_digest_kind(plat_digest_kind_t kind, const void *data, size_t length,
                               uint8_t out[PLAT_DIGEST_BYTES_MAX], size_t *out_length)
 {
-    const EVP_MD *method = digest_method(kind);
+    const EVP_MD *method;
     unsigned written = 0;
 
     ZK_ASSERT((unsigned)kind < PLAT_DIGEST_KINDS);
+    zk_openssl_start();
+    method = digest_method(kind);
     /* A host in FIPS mode refuses MD5: this is reported as a failure of the system. */
     if (method == NULL ||
         EVP_Digest(length > 0 ? data : "", length, out, &written, method, NULL) != 1)
@@ -87,4 +64,18 @@ apr_status_t plat_digest_kind(plat_digest_kind_t kind, const void *data, size_t 
     ZK_ASSERT(written <= PLAT_DIGEST_BYTES_MAX);
     *out_length = written;
     return APR_SUCCESS;
+}
+
+bool zk_hmac(uint8_t out[ZK_HMAC_BYTES], const uint8_t key[ZK_HMAC_BYTES], zk_str_t text)
+{
+    zk_openssl_start();
+    return HMAC(EVP_sha256(), key, ZK_HMAC_BYTES, (const uint8_t *)text.data, zk_str_size(text),
+                out, NULL) != NULL;
+}
+
+bool zk_pbkdf2(uint8_t out[ZK_HMAC_BYTES], const char *password, zk_str_t salt, int32_t iterations)
+{
+    zk_openssl_start();
+    return PKCS5_PBKDF2_HMAC(password, -1, (const uint8_t *)salt.data, salt.length, iterations,
+                             EVP_sha256(), ZK_HMAC_BYTES, out) == 1;
 }
