@@ -16,7 +16,8 @@ HOST, GUEST = address(HUB), address(2)
 PACKAGES = """linux-image-cloud-amd64 initramfs-tools systemd systemd-sysv dbus udev kmod iproute2 iptables nftables conntrack
     openssh-server procps e2fsprogs xfsprogs containerd runc containernetworking-plugins apparmor
     docker.io docker-cli docker-compose tini
-    openssl openssl-provider-fips libapr1t64 libsasl2-2 libgssapi-krb5-2 libedit2 libdeflate0 libisal2""".split()
+    openssl openssl-provider-fips libapr1t64 libsasl2-2 libgssapi-krb5-2 libedit2 libdeflate0 libisal2
+    libjansson4 libpcre2-8-0""".split()
 # The default route ends at the host, which does not forward.  Without a default route, kube-proxy's addresses are unreachable.
 FILES = {
     'etc/hostname': 'node\n',

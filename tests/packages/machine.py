@@ -22,7 +22,7 @@ from harness.waiting import PATIENCE, wait_for, wait_for_value
 # others.
 PACKAGES = ['systemd', 'systemd-sysv', 'dbus', 'procps', 'debconf', 'init-system-helpers', 'bash-completion', 'man-db',
             'libapr1', 'zlib1g', 'libisal2', 'libssl3', 'libsasl2-2', 'libgssapi-krb5-2', 'libedit2',
-            'netcat-openbsd']
+            'libjansson4', 'libpcre2-8-0', 'netcat-openbsd']
 NAMESPACES = 'unshare --mount --pid --fork --kill-child --ipc --uts --net --cgroup'
 VARIABLES = ('PATH=/usr/sbin:/usr/bin:/sbin:/bin', 'HOME=/root', 'LC_ALL=C.UTF-8', 'TERM=dumb',
              'DEBIAN_FRONTEND=noninteractive', 'SYSTEMD_COLORS=0')

@@ -52,5 +52,5 @@ def test_the_windows_build_and_its_libraries_are_hardened(build):
         assert_has_checks('x86_64-w64-mingw32-nm', Path(build.bin, name))
     assert_has_checks('x86_64-w64-mingw32-nm', '-u', *Path(build.lib).glob('libzk_*.a'))
     deps = re.search(r'PADDOCK_WIN64_DEPS:PATH=(.*)', Path(build.folder, 'CMakeCache.txt').read_text())[1]
-    for name in ('apr-1', 'crypto', 'ssl', 'z', 'deflate'):
+    for name in ('apr-1', 'crypto', 'ssl', 'z', 'deflate', 'jansson', 'pcre2-8'):
         assert '__stack_chk_fail' in run('x86_64-w64-mingw32-nm', f'{deps}/lib/lib{name}.a').stdout, name

@@ -16,6 +16,7 @@ folder=$2
 
 "$source/installer/archive/sysroot.sh" "$1" "$root" libapr1 libapr1-dev libuuid1 uuid-dev zlib1g zlib1g-dev \
     libdeflate0 libdeflate-dev libssl3 libssl-dev libcunit1 libcunit1-dev \
+    libjansson4 libjansson-dev libpcre2-8-0 libpcre2-dev \
     libsasl2-2 libsasl2-dev libsasl2-modules libsasl2-modules-db libdb5.3 \
     libkrb5-3 libkrb5-dev krb5-multidev libgssapi-krb5-2 libk5crypto3 libkrb5support0 libkeyutils1 libcom-err2 comerr-dev \
     libedit2 libedit-dev libbsd0 libbsd-dev libmd0 libmd-dev libtinfo6 libncurses-dev

@@ -21,7 +21,7 @@ headers=$(mktemp -d)
 trap 'rm -rf "$headers"' EXIT
 cp -RL /usr/include/apr-1.0/. /usr/include/openssl /usr/include/"$(cc -print-multiarch)"/openssl /usr/include/sasl \
     /usr/include/mit-krb5/. /usr/include/et /usr/include/zlib.h /usr/include/zconf.h /usr/include/libdeflate.h \
-    /usr/include/histedit.h "$headers"
+    /usr/include/histedit.h /usr/include/jansson.h /usr/include/jansson_config.h /usr/include/pcre2.h "$headers"
 for folder in /usr/local/share/llhttp /usr/share/include/llhttp /usr/include; do
     [ ! -f $folder/llhttp.h ] || cp $folder/llhttp.h "$headers"
 done

@@ -2,8 +2,8 @@
 # build-deps.sh [DEST] -- the libraries a Windows build of Paddock needs, made on Debian 12.
 #
 # Fills DEST (default: $PADDOCK_WIN64_DEPS, else the user's cache folder) with static APR, OpenSSL, zlib,
-# libdeflate and CUnit for x86_64-w64-mingw32, in the usual include, lib and lib/pkgconfig.  Does nothing when DEST
-# is already complete, so a build server may keep it between runs; it takes some four minutes.
+# libdeflate, Jansson, PCRE2 and CUnit for x86_64-w64-mingw32, in the usual include, lib and lib/pkgconfig.  Does nothing
+# when DEST is already complete, so a build server may keep it between runs; it takes some four minutes.
 #
 # Sources come from the distribution by "apt-get source", with lists of its own below DEST's work
 # folder: neither the system's source lists nor its package state are touched, and root is not needed.
@@ -15,7 +15,7 @@ set -eu
 
 host=x86_64-w64-mingw32
 dest=${1:-${PADDOCK_WIN64_DEPS:-${XDG_CACHE_HOME:-$HOME/.cache}/paddock/win64-deps}}
-recipe=7 # raise it when a change here must rebuild what caches hold
+recipe=8 # raise it when a change here must rebuild what caches hold
 here=$(cd "$(dirname "$0")" && pwd)
 hardening="-fstack-protector-strong -D_FORTIFY_SOURCE=2"
 
@@ -68,7 +68,7 @@ CONF
         export APT_CONFIG
         cd "$work/src"
         apt-get -q update
-        for package in apr cunit libdeflate openssl zlib; do
+        for package in apr cunit jansson libdeflate openssl pcre2 zlib; do
             fetch_newest $package
         done
     )
@@ -174,6 +174,17 @@ build_libdeflate()
     cp "$source/libdeflate.h" "$dest/include/"
 }
 
+# --- Jansson and PCRE2 -----------------------------------------------------------------------
+build_with_cmake() # SOURCE LIBRARY OPTION...
+{
+    source=$1 library=$2
+    shift 2
+    cmake -S "$source" -B "$work/$library" -G Ninja --toolchain "$here/mingw64.cmake" -DCMAKE_BUILD_TYPE=None \
+        -DCMAKE_C_FLAGS="-O2 -w $hardening" -DCMAKE_INSTALL_PREFIX="$dest" -Wno-dev -Wno-deprecated "$@" >/dev/null
+    cmake --build "$work/$library" -j "${JOBS:-2}" --target install >/dev/null
+    write_notice "$source" "$library"
+}
+
 # --- CUnit -----------------------------------------------------------------------------------
 # Six portable files; its configure script adds nothing that a cross build needs.
 build_cunit()
@@ -210,6 +221,10 @@ set -- "$work"/src/cunit-*/
 build_cunit "$1"
 set -- "$work"/src/libdeflate-*/
 build_libdeflate "$1"
+set -- "$work"/src/jansson-*/
+build_with_cmake "$1" libjansson.a -DJANSSON_BUILD_DOCS=OFF -DJANSSON_WITHOUT_TESTS=ON -DJANSSON_EXAMPLES=OFF
+set -- "$work"/src/pcre2-*/
+build_with_cmake "$1" libpcre2-8.a -DPCRE2_BUILD_TESTS=OFF -DPCRE2_BUILD_PCRE2GREP=OFF
 set -- "$work"/src/openssl-*/
 build_openssl "$1"
 rm -rf "$work"
