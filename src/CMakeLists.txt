@@ -114,6 +114,7 @@ zk_module(server   DEPENDS archive history feed console audit config admin peer 
 zk_module(client   DEPENDS sasl transport wire base)
 zk_module(survey   DEPENDS audit client membership transport wire base)
 zk_module(cli      DEPENDS client config sasl tls transport wire base)
+target_link_libraries(zk_cli PUBLIC zk_jansson)
 zk_module(zkserver DEPENDS server survey cli client config membership http sasl tls transport store auth wire base)
 zk_module(libpaddock DEPENDS client sasl tls transport wire base)
 target_include_directories(zk_libpaddock PUBLIC ${PROJECT_SOURCE_DIR}/src/libpaddock/include)

@@ -2,11 +2,12 @@
  * and people can edit them. */
 #include "cli/export.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+#include <jansson.h>
 
 #include "base/base64.h"
-#include "cli/json_reader.h"
 #include "client/path.h"
 
 #define FORMAT "paddock-export"
@@ -58,257 +59,188 @@ void zk_export_write(zk_buffer_t *out, const zk_export_line_t *line)
 
 /* ---- reading ---- */
 
-/* Members by name; each may occur once. */
-typedef enum member {
-    MEMBER_FORMAT,
-    MEMBER_VERSION,
-    MEMBER_ROOT,
-    MEMBER_END,
-    MEMBER_ZNODES,
-    MEMBER_PATH,
-    MEMBER_KIND,
-    MEMBER_TTL_MS,
-    MEMBER_OWNER,
-    MEMBER_DATA,
-    MEMBER_DATA_BASE64,
-    MEMBER_ACL,
-    MEMBER_NEXT_SEQUENCE,
-    MEMBERS
-} member_t;
+/* The members that a line may have. */
+static const struct {
+    const char *name;
+    zk_cli_line_t line;
+    json_type type;
+} members[] = {{"format", ZK_CLI_LINE_FIRST, JSON_STRING},
+               {"version", ZK_CLI_LINE_FIRST, JSON_INTEGER},
+               {"root", ZK_CLI_LINE_FIRST, JSON_STRING},
+               {"end", ZK_CLI_LINE_LAST, JSON_TRUE},
+               {"znodes", ZK_CLI_LINE_LAST, JSON_INTEGER},
+               {"path", ZK_CLI_LINE_ZNODE, JSON_STRING},
+               {"kind", ZK_CLI_LINE_ZNODE, JSON_STRING},
+               {"ttlMs", ZK_CLI_LINE_ZNODE, JSON_INTEGER},
+               {"owner", ZK_CLI_LINE_ZNODE, JSON_STRING},
+               {"data", ZK_CLI_LINE_ZNODE, JSON_STRING},
+               {"dataBase64", ZK_CLI_LINE_ZNODE, JSON_STRING},
+               {"acl", ZK_CLI_LINE_ZNODE, JSON_ARRAY},
+               {"nextSequence", ZK_CLI_LINE_ZNODE, JSON_INTEGER}};
 
-static const char *const member_names[MEMBERS] = {
-    "format", "version", "root", "end",        "znodes", "path",        "kind",
-    "ttlMs",  "owner",   "data", "dataBase64", "acl",    "nextSequence"};
+#define INVALID(note, ...) (zk_note(note, APR_SUCCESS, __VA_ARGS__), false)
 
-#define BIT(member) (1u << (member))
-
-static void read_path(zk_cli_json_t *json, zk_str_t *path)
+/* Does the member NAME with VALUE belong in a LINE? */
+static bool check_member(zk_cli_line_t line, const char *name, const json_t *value, zk_note_t *note)
 {
-    zk_note_t note;
+    static const char *const types[] = {
+        [JSON_ARRAY] = "an array", [JSON_STRING] = "a string", [JSON_INTEGER] = "an integer", [JSON_TRUE] = "true"};
 
-    *path = zk_cli_json_take_string(json);
-    if (!json->has_failed && !zk_client_path_check(*path, false, &note))
-        zk_cli_json_fail(json, "no path of a znode: %s", note.text);
+    for (size_t i = 0; i < sizeof(members) / sizeof(members[0]); i++)
+        if (members[i].line == line && strcmp(members[i].name, name) == 0)
+            return json_typeof(value) == members[i].type || (json_is_null(value) && strcmp(name, "data") == 0) ||
+                   INVALID(note, "%s must be %s", name, types[members[i].type]);
+    return INVALID(note, "\"%s\" is not known here", name);
 }
 
-static void read_kind(zk_cli_json_t *json, zk_cli_kind_t *kind)
+/* The string NAME of OBJECT, which may contain NUL, copied to ARENA; ZK_STR_NULL if there is none. */
+static zk_str_t get_string(const json_t *object, const char *name, zk_arena_t *arena)
 {
-    zk_str_t name = zk_cli_json_take_string(json);
-    int i;
+    const json_t *value = json_object_get(object, name);
+    size_t size = json_string_length(value);
 
-    for (i = 0; i < ZK_CLI_KINDS && !zk_str_equal_c(name, zk_cli_kind_name((zk_cli_kind_t)i)); i++)
-        ;
-    if (i == ZK_CLI_KINDS)
-        zk_cli_json_fail(json, "kind is one of persistent, ephemeral, container, ttl");
-    else
-        *kind = (zk_cli_kind_t)i;
+    return json_is_string(value) ? zk_str_n(zk_arena_copy(arena, json_string_value(value), size), size) : ZK_STR_NULL;
 }
 
-static void read_base64(zk_cli_json_t *json, zk_str_t *data)
+/* A missing number is 0. */
+static bool read_number(int64_t *number, const json_t *json, const char *name, int64_t min, int64_t max,
+                        zk_note_t *note)
 {
-    zk_str_t text = zk_cli_json_take_string(json);
+    const json_t *value = json_object_get(json, name);
+
+    *number = json_integer_value(value);
+    return value == NULL || (*number >= min && *number <= max) ||
+           INVALID(note, "%s must be a number from %" PRId64 " to %" PRId64, name, min, max);
+}
+
+static bool read_path(zk_str_t *path, const json_t *json, const char *name, zk_arena_t *arena, zk_note_t *note)
+{
+    zk_note_t reason;
+
+    *path = get_string(json, name, arena);
+    if (path->data == NULL)
+        return INVALID(note, "%s is missing", name);
+    return zk_client_path_check(*path, false, &reason) || INVALID(note, "no path of a znode: %s", reason.text);
+}
+
+static bool read_kind(zk_cli_kind_t *kind, zk_str_t name, zk_note_t *note)
+{
+    for (int i = 0; name.data != NULL && i < ZK_CLI_KINDS; i++)
+        if (zk_str_equal_c(name, zk_cli_kind_name((zk_cli_kind_t)i))) {
+            *kind = (zk_cli_kind_t)i;
+            return true;
+        }
+    return name.data == NULL || INVALID(note, "kind is one of persistent, ephemeral, container, ttl");
+}
+
+static bool read_data(zk_str_t *data, const json_t *json, zk_arena_t *arena, zk_note_t *note)
+{
+    const json_t *base64 = json_object_get(json, "dataBase64");
     zk_buffer_t decoded = ZK_BUFFER_INIT;
+    bool is_valid;
 
-    if (json->has_failed)
-        return;
-    if (!zk_base64_decode(&decoded, text))
-        zk_cli_json_fail(json, "dataBase64 is not base64");
-    else
-        *data = zk_str_n(
-            zk_arena_copy(json->arena, zk_buffer_bytes(&decoded), zk_buffer_size(&decoded)),
-            zk_buffer_size(&decoded));
+    if ((json_object_get(json, "data") == NULL) == (base64 == NULL))
+        return INVALID(note, "either data or dataBase64 is needed (no data is \"data\":null)");
+    *data = get_string(json, "data", arena);
+    if (base64 == NULL)
+        return true;
+    is_valid = zk_base64_decode(&decoded, zk_str_n(json_string_value(base64), json_string_length(base64)));
+    *data = zk_str_n(zk_arena_copy(arena, zk_buffer_bytes(&decoded), zk_buffer_size(&decoded)),
+                     zk_buffer_size(&decoded));
     zk_buffer_free(&decoded);
+    return is_valid || INVALID(note, "dataBase64 is not base64");
 }
 
-static void read_permissions(zk_cli_json_t *json, int32_t *perms)
+static bool read_acl_entry(zk_acl_t *entry, const json_t *json, zk_arena_t *arena, zk_note_t *note)
 {
-    zk_str_t letters = zk_cli_json_take_string(json);
+    zk_str_t letters = get_string(json, "perms", arena);
     zk_buffer_t complaints = ZK_BUFFER_INIT;
+    bool is_valid;
 
-    *perms = zk_cli_parse_permissions(letters.data, zk_str_size(letters), &complaints);
-    if (zk_buffer_size(&complaints) > 0)
-        zk_cli_json_fail(json, "perms are of the letters cdrwa");
+    entry->id.scheme = get_string(json, "scheme", arena);
+    entry->id.id = get_string(json, "id", arena);
+    if (json_object_size(json) != 3 || entry->id.scheme.data == NULL || entry->id.id.data == NULL ||
+        letters.data == NULL)
+        return INVALID(note, "an entry of acl has the strings scheme, id and perms, and nothing else");
+    entry->perms = zk_cli_parse_permissions(letters.data, zk_str_size(letters), &complaints);
+    is_valid = zk_buffer_size(&complaints) == 0;
     zk_buffer_free(&complaints);
+    return is_valid || INVALID(note, "perms are of the letters cdrwa");
 }
 
-static void read_acl_entry(zk_cli_json_t *json, zk_acl_t *entry)
+static bool read_acl(zk_acl_vector_t *acl, const json_t *array, zk_arena_t *arena, zk_note_t *note)
 {
-    bool is_first = true;
-    unsigned seen = 0;
+    size_t count = json_array_size(array);
 
-    entry->id.scheme = ZK_STR_NULL;
-    entry->id.id = ZK_STR_NULL;
-    entry->perms = 0;
-    zk_cli_json_open(json, '{');
-    while (zk_cli_json_more(json, '}', &is_first)) {
-        zk_str_t key = zk_cli_json_key(json);
-        unsigned bit = zk_str_equal_c(key, "scheme")  ? 1
-                       : zk_str_equal_c(key, "id")    ? 2
-                       : zk_str_equal_c(key, "perms") ? 4
-                                                      : 0;
-
-        if (bit == 0 || (seen & bit) != 0)
-            zk_cli_json_fail(json, "an entry of acl has scheme, id and perms, each once");
-        seen |= bit;
-        if (bit == 1)
-            entry->id.scheme = zk_cli_json_take_string(json);
-        else if (bit == 2)
-            entry->id.id = zk_cli_json_take_string(json);
-        else
-            read_permissions(json, &entry->perms);
-    }
-    if (seen != 7)
-        zk_cli_json_fail(json, "an entry of acl has scheme, id and perms, each once");
+    if (count == 0)
+        return INVALID(note, "acl %s", array == NULL ? "is missing" : "has no entry");
+    if (count > ACL_ENTRIES_MAX)
+        return INVALID(note, "more than %d entries of acl", ACL_ENTRIES_MAX);
+    acl->count = (int32_t)count;
+    acl->items = zk_arena_calloc(arena, count, sizeof(zk_acl_t));
+    for (size_t i = 0; i < count; i++)
+        if (!read_acl_entry(&acl->items[i], json_array_get(array, i), arena, note))
+            return false;
+    return true;
 }
 
-static void read_acl(zk_cli_json_t *json, zk_acl_vector_t *acl)
+static bool read_znode(zk_export_line_t *line, const json_t *json, zk_arena_t *arena, zk_note_t *note)
 {
-    zk_buffer_t entries = ZK_BUFFER_INIT;
-    bool is_first = true;
+    const char *owner = json_string_value(json_object_get(json, "owner"));
+    int64_t next_sequence;
 
-    acl->count = 0;
-    zk_cli_json_open(json, '[');
-    while (zk_cli_json_more(json, ']', &is_first)) {
-        zk_acl_t entry;
-
-        read_acl_entry(json, &entry);
-        if (acl->count++ >= ACL_ENTRIES_MAX)
-            zk_cli_json_fail(json, "more than %d entries of acl", ACL_ENTRIES_MAX);
-        zk_buffer_append(&entries, &entry, sizeof(entry));
-    }
-    if (acl->count == 0)
-        zk_cli_json_fail(json, "acl has no entry");
-    acl->items = zk_arena_calloc(json->arena, (size_t)acl->count + 1, sizeof(zk_acl_t));
-    if (acl->count > 0)
-        memcpy(acl->items, zk_buffer_bytes(&entries), zk_buffer_size(&entries));
-    zk_buffer_free(&entries);
+    if (!read_path(&line->path, json, "path", arena, note) ||
+        !read_kind(&line->kind, get_string(json, "kind", arena), note) ||
+        !read_number(&line->ttl_ms, json, "ttlMs", 1, ZK_CLI_TTL_MS_MAX, note) ||
+        !read_number(&next_sequence, json, "nextSequence", 0, INT32_MAX, note))
+        return false;
+    if ((line->ttl_ms > 0) != (line->kind == ZK_CLI_KIND_TTL))
+        return INVALID(note, "ttlMs belongs to the kind ttl, and to no other");
+    line->owner = owner != NULL ? (int64_t)strtoull(owner, NULL, 16) : 0;
+    line->next_sequence = (int32_t)next_sequence;
+    return read_data(&line->data, json, arena, note) && read_acl(&line->acl, json_object_get(json, "acl"), arena, note);
 }
 
-static void read_format(zk_cli_json_t *json)
+static bool read_line(zk_export_line_t *line, json_t *json, zk_arena_t *arena, zk_note_t *note)
 {
-    if (!zk_str_equal_c(zk_cli_json_take_string(json), FORMAT))
-        zk_cli_json_fail(json, "the format is not " FORMAT);
-}
+    const char *name;
+    json_t *value;
 
-static void read_end(zk_cli_json_t *json)
-{
-    if (!zk_cli_json_take_word(json, "true"))
-        zk_cli_json_fail(json, "end is true");
-}
-
-static void read_data(zk_cli_json_t *json, zk_str_t *data)
-{
-    if (!zk_cli_json_take_word(json, "null"))
-        *data = zk_cli_json_take_string(json);
-}
-
-static void read_owner(zk_cli_json_t *json, int64_t *owner)
-{
-    zk_str_t text = zk_cli_json_take_string(json);
-
-    if (!json->has_failed)
-        *owner = (int64_t)strtoull(text.data, NULL, 16);
-}
-
-static void read_member(zk_cli_json_t *json, zk_export_line_t *line, member_t member)
-{
-    switch (member) {
-    case MEMBER_FORMAT:
-        read_format(json);
-        break;
-    case MEMBER_VERSION:
-        zk_cli_json_take_integer(json, VERSION, VERSION);
-        break;
-    case MEMBER_ROOT:
-        read_path(json, &line->root);
-        break;
-    case MEMBER_END:
-        read_end(json);
-        break;
-    case MEMBER_ZNODES:
-        line->znodes = zk_cli_json_take_integer(json, 0, INT64_MAX / 32);
-        break;
-    case MEMBER_PATH:
-        read_path(json, &line->path);
-        break;
-    case MEMBER_KIND:
-        read_kind(json, &line->kind);
-        break;
-    case MEMBER_TTL_MS:
-        line->ttl_ms = zk_cli_json_take_integer(json, 1, ZK_CLI_TTL_MS_MAX);
-        break;
-    case MEMBER_OWNER:
-        read_owner(json, &line->owner);
-        break;
-    case MEMBER_DATA:
-        read_data(json, &line->data);
-        break;
-    case MEMBER_DATA_BASE64:
-        read_base64(json, &line->data);
-        break;
-    case MEMBER_ACL:
-        read_acl(json, &line->acl);
-        break;
-    case MEMBER_NEXT_SEQUENCE:
-        line->next_sequence = (int32_t)zk_cli_json_take_integer(json, 0, INT32_MAX);
-        break;
-    case MEMBERS:
-        break;
-    }
-}
-
-/* Determine the kind of line from the members SEEN, and check that it is complete. */
-static void judge(zk_cli_json_t *json, zk_export_line_t *line, unsigned seen)
-{
-    const unsigned first = BIT(MEMBER_FORMAT) | BIT(MEMBER_VERSION) | BIT(MEMBER_ROOT);
-    const unsigned last = BIT(MEMBER_END) | BIT(MEMBER_ZNODES);
-    const unsigned data = BIT(MEMBER_DATA) | BIT(MEMBER_DATA_BASE64);
-
-    if (seen == first) {
-        line->type = ZK_CLI_LINE_FIRST;
-    } else if (seen == last) {
-        line->type = ZK_CLI_LINE_LAST;
-    } else if ((seen & (first | last)) != 0) {
-        zk_cli_json_fail(json, "the first line has format, version and root, the last one end and "
-                               "znodes, and no line has more of them");
-    } else if ((seen & BIT(MEMBER_PATH)) == 0) {
-        zk_cli_json_fail(json, "path is missing");
-    } else if ((seen & data) == 0 || (seen & data) == data) {
-        zk_cli_json_fail(json, "either data or dataBase64 is needed (no data is \"data\":null)");
-    } else if ((seen & BIT(MEMBER_ACL)) == 0) {
-        zk_cli_json_fail(json, "acl is missing");
-    } else if (((seen & BIT(MEMBER_TTL_MS)) != 0) != (line->kind == ZK_CLI_KIND_TTL)) {
-        zk_cli_json_fail(json, "ttlMs belongs to the kind ttl, and to no other");
-    } else {
-        line->type = ZK_CLI_LINE_ZNODE;
-    }
+    if (!json_is_object(json))
+        return INVALID(note, "a JSON object is expected");
+    line->type = json_object_get(json, "format") != NULL ? ZK_CLI_LINE_FIRST
+                 : json_object_get(json, "end") != NULL  ? ZK_CLI_LINE_LAST
+                                                         : ZK_CLI_LINE_ZNODE;
+    json_object_foreach(json, name, value)
+        if (!check_member(line->type, name, value, note))
+            return false;
+    if (line->type == ZK_CLI_LINE_ZNODE)
+        return read_znode(line, json, arena, note);
+    if (line->type == ZK_CLI_LINE_LAST)
+        return json_object_get(json, "znodes") != NULL
+                   ? read_number(&line->znodes, json, "znodes", 0, INT64_MAX / 32, note)
+                   : INVALID(note, "znodes is missing");
+    if (!zk_str_equal_c(get_string(json, "format", arena), FORMAT) ||
+        json_integer_value(json_object_get(json, "version")) != VERSION)
+        return INVALID(note, "the format is not " FORMAT ", version %d", VERSION);
+    return read_path(&line->root, json, "root", arena, note);
 }
 
 bool zk_export_read(zk_export_line_t *line, zk_str_t text, zk_arena_t *arena, zk_note_t *note)
 {
-    zk_cli_json_t json = zk_cli_json_reader(text, arena, note);
-    bool is_first = true;
-    unsigned seen = 0;
+    size_t size = zk_str_size(text);
+    json_error_t error;
+    json_t *json;
+    bool is_valid;
 
     memset(line, 0, sizeof(*line));
     line->data = ZK_STR_NULL;
-    zk_cli_json_open(&json, '{');
-    while (zk_cli_json_more(&json, '}', &is_first)) {
-        zk_str_t key = zk_cli_json_key(&json);
-        int member;
-
-        for (member = 0; member < MEMBERS && !zk_str_equal_c(key, member_names[member]); member++)
-            ;
-        if (member == MEMBERS)
-            zk_cli_json_fail(&json, "\"%.*s\" is not known here", (int)zk_str_size(key), key.data);
-        else if ((seen & BIT(member)) != 0)
-            zk_cli_json_fail(&json, "%s stands twice", member_names[member]);
-        if (json.has_failed)
-            break;
-        seen |= BIT(member);
-        read_member(&json, line, (member_t)member);
-    }
-    if (zk_cli_json_finish(&json))
-        judge(&json, line, seen);
-    return !json.has_failed;
+    if (size > 0 && memchr(text.data, '\0', size) != NULL) /* Jansson skips one after a number */
+        return INVALID(note, "the line contains a NUL byte");
+    json = json_loadb(size > 0 ? text.data : "", size, JSON_REJECT_DUPLICATES | JSON_ALLOW_NUL, &error);
+    if (json == NULL)
+        return INVALID(note, "column %d: %s", error.column, error.text);
+    is_valid = read_line(line, json, arena, note);
+    json_decref(json);
+    return is_valid;
 }

@@ -85,10 +85,21 @@ set(ZK_CHECKSUM_BY zlib)
 set(ZK_GZIP_BY zlib)
 add_library(zk_checksum_by INTERFACE)
 add_library(zk_gzip_by INTERFACE)
+add_library(zk_jansson INTERFACE)
 
 if(ZK_IS_EMBEDDED) # the rest is for programs and tests
   return()
 endif()
+
+# Jansson reads JSON.
+find_path(JANSSON_INCLUDE_DIR jansson.h)
+find_library(JANSSON_LIBRARY NAMES jansson)
+if(NOT JANSSON_INCLUDE_DIR OR NOT JANSSON_LIBRARY)
+  message(FATAL_ERROR "Paddock needs Jansson, which was not found.  Install it with unix/setup.sh, or name its directory "
+    "with -DCMAKE_PREFIX_PATH=DIRECTORY")
+endif()
+target_include_directories(zk_jansson SYSTEM INTERFACE ${JANSSON_INCLUDE_DIR})
+target_link_libraries(zk_jansson INTERFACE ${JANSSON_LIBRARY})
 
 # llhttp, an HTTP parser.  Debian 12 has it as source, which serves for Windows too and which unix/setup-debian.sh
 # unpacks below /usr/local; other systems have a library.  LLHTTP_SOURCE_DIR may name the folder of api.c, http.c and

@@ -117,8 +117,8 @@ def with_root(cli, line):
 
 
 DAMAGES = {
-    'cut-line': (b'{"path":"ROOT/a","data":"x","acl":', 'unexpected end of line'),
-    'not-utf-8': (b'{"path":"ROOT/a","data":"x\xff","acl":[]}', 'not UTF-8'),
+    'cut-line': (b'{"path":"ROOT/a","data":"x","acl":', 'near end of file'),
+    'not-utf-8': (b'{"path":"ROOT/a","data":"x\xff","acl":[]}', 'unable to decode byte 0xff'),
     'unknown-member': (dict(CHILD, colour='red'), '"colour" is not known here'),
     'unknown-kind': (dict(CHILD, kind='odd'), 'kind is one of'),
     'ttl-without-time': (dict(CHILD, kind='ttl'), 'ttlMs belongs'),
@@ -133,8 +133,8 @@ DAMAGES = {
     'relative-path': (dict(CHILD, path='ROOT/../x'), 'relative paths not allowed'),
     'path-elsewhere': (dict(CHILD, path='/elsewhere'), 'is not below'),
     'negative-counter': (dict(CHILD, nextSequence=-1), 'a number from 0'),
-    'list': (b'[1]', '{ should stand here'),
-    'two-values': (b'{} {}', 'more than one JSON value'),
+    'list': (b'[1]', 'a JSON object is expected'),
+    'two-values': (b'{} {}', 'end of file expected'),
     'wrong-count': ({'end': True, 'znodes': 7}, 'counts 7 znodes, but 1'),
     'second-head': (FIRST, 'first line in the middle'),
 }

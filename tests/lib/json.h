@@ -11,19 +11,11 @@
 #include <stdint.h>
 #include <apr_pools.h>
 
-typedef enum zk_json_kind {
-    ZK_JSON_NULL,
-    ZK_JSON_BOOL,
-    ZK_JSON_NUMBER,
-    ZK_JSON_STRING,
-    ZK_JSON_ARRAY,
-    ZK_JSON_OBJECT
-} zk_json_kind_t;
+typedef enum zk_json_kind { ZK_JSON_NULL, ZK_JSON_NUMBER, ZK_JSON_OTHER } zk_json_kind_t;
 
 typedef struct zk_json {
     zk_json_kind_t kind;
-    bool truth;            /* of a BOOL */
-    const char *text;      /* of a STRING in UTF-8, or of a NUMBER as written; NUL-terminated */
+    const char *text;      /* of a string or a number; NUL-terminated */
     size_t length;         /* of text */
     const char *key;       /* where this is a member of an object */
     struct zk_json *first; /* member or element */

@@ -21,7 +21,7 @@ from packages.roots import Root
 pytestmark = [pytest.mark.packages, pytest.mark.root]
 
 NAME = 'zk1.example.test'
-LIBRARIES = 'apr', 'openssl', 'zlib', 'libdeflate', 'libedit', 'glibc'
+LIBRARIES = 'apr', 'openssl', 'zlib', 'libdeflate', 'jansson', 'libedit', 'glibc'
 # Where the C library and OpenSSL of the program look for the modules that a system's configuration names.
 MODULES = '/lib/libnss_sss.so.2', '/lib/libnss_myhostname.so.2', '/usr/lib/{}/ossl-modules/legacy.so'
 QEMU = 'qemu-aarch64', '-cpu', 'cortex-a72'  # without pointer authentication, which is slow to emulate

@@ -28,7 +28,7 @@ def test_the_static_server_needs_no_libraries(static):
 
 def test_the_static_server_has_the_manual_and_the_notices(static, folder):
     run('cmake', '--install', static.parents[1], '--component', 'documents', '--prefix', folder)
-    assert_complete(Path(folder, 'share/doc/paddock'), 'apr', 'openssl', 'zlib', 'libdeflate', 'glibc')
+    assert_complete(Path(folder, 'share/doc/paddock'), 'apr', 'openssl', 'zlib', 'libdeflate', 'jansson', 'glibc')
 
 
 @pytest.mark.root

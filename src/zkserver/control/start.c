@@ -18,12 +18,12 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 #include <apr_time.h>
+#include <jansson.h>
 
 #include "base/log_file.h"
 #include "base/plat.h"
 #include "base/plat_arguments.h"
 #include "base/plat_in_use.h"
-#include "cli/json_reader.h"
 #include "config/config.h"
 #include "zkserver/control/pid_file.h"
 #include "zkserver/control/stop_signal.h"
@@ -110,15 +110,10 @@ static apr_status_t try_file(const char *path, apr_pool_t *pool, zk_note_t *note
 /* The message of LINE, a log line of JSON, in POOL; NULL: it has none. */
 static const char *message_of_json(const char *line, apr_pool_t *pool)
 {
-    const char *member = strstr(line, "\"message\":"); /* within a string its quotes would be escaped */
-    zk_arena_t *arena = zk_arena_create();
-    zk_note_t note;
-    zk_cli_json_t json = zk_cli_json_reader(zk_str(member != NULL ? member : ""), arena, &note);
-    const char *message;
+    json_t *json = json_loads(line, JSON_ALLOW_NUL, NULL);
+    const char *message = apr_pstrdup(pool, json_string_value(json_object_get(json, "message")));
 
-    (void)zk_cli_json_key(&json);
-    message = apr_pstrdup(pool, zk_cli_json_take_string(&json).data);
-    zk_arena_destroy(arena);
+    json_decref(json);
     return message;
 }
 

@@ -7,74 +7,29 @@
 #include <string.h>
 #include <apr_strings.h>
 #include <apr_time.h>
+#include <jansson.h>
 
 #include "base/base64.h"
 #include "base/value.h"
-#include "cli/json_reader.h"
 
-enum { HTTPS_PORT = 443, FOUND = 200, UNAUTHORIZED = 401, FORBIDDEN = 403, NOT_FOUND = 404, DEPTH_MAX = 16 };
+enum { HTTPS_PORT = 443, FOUND = 200, UNAUTHORIZED = 401, FORBIDDEN = 403, NOT_FOUND = 404 };
 enum { CLOCK_SKEW_SECONDS = 60 };
 
 /* ---- JSON ---- */
 
-static bool is_next(zk_cli_json_t *json, char first)
-{
-    const uint8_t *at = json->at;
-
-    while (at < json->end && (*at == ' ' || *at == '\n' || *at == '\r' || *at == '\t'))
-        at++;
-    return at < json->end && *at == (uint8_t)first;
-}
-
-static void skip_value(zk_cli_json_t *json, int depth)
-{
-    bool is_object = is_next(json, '{'), is_first = true;
-
-    if (depth > DEPTH_MAX) {
-        zk_cli_json_fail(json, "nested too deeply");
-    } else if (is_object || is_next(json, '[')) {
-        zk_cli_json_open(json, is_object ? '{' : '[');
-        while (zk_cli_json_more(json, is_object ? '}' : ']', &is_first)) {
-            if (is_object)
-                zk_cli_json_key(json);
-            skip_value(json, depth + 1);
-        }
-    } else if (is_next(json, '"')) {
-        zk_cli_json_take_string(json);
-    } else if (!zk_cli_json_take_word(json, "null") && !zk_cli_json_take_word(json, "true") &&
-               !zk_cli_json_take_word(json, "false")) {
-        zk_cli_json_take_integer(json, INT64_MIN, INT64_MAX);
-    }
-}
-
-/* Read an object; returns the number that its members with the names of PATH lead to, or 0, which is left out. */
-static int64_t find_number(zk_cli_json_t *json, const char *const *path, int64_t max)
-{
-    bool is_first = true;
-    int64_t number = 0;
-
-    zk_cli_json_open(json, '{');
-    while (zk_cli_json_more(json, '}', &is_first)) {
-        if (!zk_str_equal(zk_cli_json_key(json), zk_str(path[0])))
-            skip_value(json, 0);
-        else if (path[1] != NULL)
-            number = find_number(json, path + 1, max);
-        else
-            number = zk_cli_json_take_integer(json, 0, max);
-    }
-    return number;
-}
-
+/* The API leaves out a number that is 0. */
 static bool parse_replicas(const char *body, const char *part, int32_t *replicas, zk_note_t *note)
 {
-    const char *const members[] = {part, "replicas", NULL};
-    zk_arena_t *arena = zk_arena_create();
-    zk_cli_json_t json = zk_cli_json_reader(zk_str(body), arena, note);
-    bool is_valid;
+    json_error_t error;
+    json_t *json = json_loads(body, JSON_ALLOW_NUL, &error);
+    json_int_t number = 0;
+    bool is_read = json != NULL && json_unpack_ex(json, &error, 0, "{s?{s?I}}", part, "replicas", &number) == 0;
+    bool is_valid = is_read && number >= 0 && number <= INT32_MAX;
 
-    *replicas = (int32_t)find_number(&json, members, INT32_MAX);
-    is_valid = zk_cli_json_finish(&json);
-    zk_arena_destroy(arena);
+    json_decref(json);
+    *replicas = is_valid ? (int32_t)number : 0;
+    if (!is_valid)
+        zk_note(note, APR_SUCCESS, "%s", is_read ? "replicas is out of range" : error.text);
     return is_valid;
 }
 
@@ -86,23 +41,19 @@ bool zk_pod_parse_scale(const char *body, int32_t *replicas, zk_note_t *note)
 /* Has the JSON Web Token TOKEN expired, also if the clock of the API is a little ahead?  False for other tokens. */
 static bool has_expired(const char *token, apr_pool_t *scratch)
 {
-    const char *const members[] = {"exp", NULL};
     const char *dot = strchr(token, '.');
     char *claims = dot != NULL ? apr_pstrndup(scratch, dot + 1, strcspn(dot + 1, ".")) : apr_pstrdup(scratch, "");
     zk_buffer_t text = ZK_BUFFER_INIT;
-    zk_arena_t *arena = zk_arena_create();
-    zk_note_t ignored = {""};
     int64_t end_seconds = 0;
 
     for (char *at = claims; (at = strpbrk(at, "-_")) != NULL;) /* the alphabet for URLs */
         *at = *at == '-' ? '+' : '/';
     if (zk_base64_decode(&text, zk_str(claims)) && zk_buffer_size(&text) > 0) {
-        zk_str_t object = zk_str_n((const char *)zk_buffer_bytes(&text), zk_buffer_size(&text));
-        zk_cli_json_t json = zk_cli_json_reader(object, arena, &ignored);
+        json_t *json = json_loadb((const char *)zk_buffer_bytes(&text), zk_buffer_size(&text), JSON_ALLOW_NUL, NULL);
 
-        end_seconds = find_number(&json, members, INT64_MAX);
+        end_seconds = json_integer_value(json_object_get(json, "exp"));
+        json_decref(json);
     }
-    zk_arena_destroy(arena);
     zk_buffer_free(&text);
     return end_seconds > 0 && end_seconds <= apr_time_sec(apr_time_now()) + CLOCK_SKEW_SECONDS;
 }

@@ -1,10 +1,9 @@
-/* test_export.c -- tests the reader of JSON, and the lines of an export. */
+/* test_export.c -- tests the lines of an export. */
 #include "cli/export.h"
 
 #include <string.h>
 #include <apr_strings.h>
 
-#include "cli/json_reader.h"
 #include "lib/json.h"
 #include "lib/texts.h"
 #include "lib/zk_test.h"
@@ -26,78 +25,6 @@ static void teardown(void)
     zk_buffer_free(&out);
     zk_arena_destroy(arena);
 }
-
-static bool read_string(const char *text, zk_str_t *value)
-{
-    zk_cli_json_t json = zk_cli_json_reader(zk_str(text), arena, &note);
-
-    *value = zk_cli_json_take_string(&json);
-    return zk_cli_json_finish(&json);
-}
-
-static void strings_are_read_with_their_escapes(void)
-{
-    zk_str_t value;
-
-    CU_ASSERT_TRUE(read_string(" \"a\\\"\\\\\\/\\b\\f\\n\\r\\t\\u00e9\\ud83d\\ude00\" ", &value));
-    CU_ASSERT_STRING_EQUAL(value.data, "a\"\\/\b\f\n\r\t\xc3\xa9\xf0\x9f\x98\x80");
-    CU_ASSERT_TRUE(read_string("\"a\\u0000b\"", &value));
-    CU_ASSERT_EQUAL(value.length, 3);
-}
-
-static void malformed_strings_are_refused(void)
-{
-    static const char *const cases[] = {"",
-                                        "\"",
-                                        "\"a",
-                                        "\"\\",
-                                        "\"\\\"",
-                                        "\"\\x\"",
-                                        "\"\\u12\"",
-                                        "\"\\u12g4\"",
-                                        "\"\\ud800\"",
-                                        "\"\\ud800\\n\"",
-                                        "\"\\ud800\\u0041\"",
-                                        "\"\\udc00\"",
-                                        "\"\xff\"",
-                                        "\"\n\"",
-                                        "\"\\u123",
-                                        "a"};
-    zk_str_t value;
-    size_t i;
-
-    for (i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-        note.text[0] = '\0';
-        CU_ASSERT_FALSE(read_string(cases[i], &value));
-        CU_ASSERT_EQUAL(strncmp(note.text, "column ", 7), 0);
-    }
-}
-
-static bool read_integer(const char *text, int64_t *value)
-{
-    zk_cli_json_t json = zk_cli_json_reader(zk_str(text), arena, &note);
-
-    *value = zk_cli_json_take_integer(&json, -5, INT32_MAX);
-    return zk_cli_json_finish(&json);
-}
-
-static void integers_are_decimal_and_have_limits(void)
-{
-    static const char *const wrong[] = {
-        "", "-", "1.0", "1e3", "-6", "007", "0x1", "2147483648", "99999999999999999999"};
-    int64_t value;
-    size_t i;
-
-    CU_ASSERT_TRUE(read_integer("2147483647", &value));
-    CU_ASSERT_EQUAL(value, INT32_MAX);
-    CU_ASSERT_TRUE(read_integer("-5", &value));
-    CU_ASSERT_EQUAL(value, -5);
-    CU_ASSERT_TRUE(read_integer("0", &value));
-    for (i = 0; i < sizeof(wrong) / sizeof(wrong[0]); i++)
-        CU_ASSERT_FALSE(read_integer(wrong[i], &value));
-}
-
-/* ---- lines of an export ---- */
 
 static zk_acl_t acl_entries[] = {{ZK_PERM_ALL, {{"world", 5}, {"anyone", 6}}},
                                  {ZK_PERM_READ, {{"digest", 6}, {"u:a,b=", 6}}}};
@@ -150,6 +77,53 @@ static void other_json_parsers_can_read_a_line_of_an_export(void)
     CU_ASSERT_EQUAL(zk_json_get(json, "acl")->count, 2);
 }
 
+static bool read_with(zk_export_line_t *line, const char *members)
+{
+    const char *text = apr_pstrcat(zk_test_pool(), "{\"acl\":[{\"scheme\":\"\",\"id\":\"\",\"perms\":\"\"}],",
+                                   "\"path\":\"/a\",", members, "}\r\n", NULL);
+
+    return zk_export_read(line, zk_str(text), arena, &note);
+}
+
+static void values_are_read_exactly(void)
+{
+    zk_export_line_t line;
+
+    CU_ASSERT_TRUE_FATAL(read_with(&line, "\"data\":\"a\\u0000\\/\\u00e9\\ud83d\\ude00\\uffff\x7f\""));
+    CU_ASSERT_TRUE(zk_str_equal(line.data, zk_str_n("a\0/\xc3\xa9\xf0\x9f\x98\x80\xef\xbf\xbf\x7f", 13)));
+    CU_ASSERT_TRUE(read_with(&line, "\"data\":null") && line.data.length == -1);
+    CU_ASSERT_TRUE(read_with(&line, "\"data\":\"\"") && line.data.length == 0);
+    CU_ASSERT_TRUE(read_with(&line, "\"dataBase64\":\"\"") && line.data.length == 0);
+    CU_ASSERT_TRUE(read_with(&line, "\"data\":null,\"kind\":\"ttl\",\"ttlMs\":1099511627775"));
+    CU_ASSERT_EQUAL(line.ttl_ms, ZK_CLI_TTL_MS_MAX);
+    CU_ASSERT_TRUE(read_with(&line, "\"data\":null,\"owner\":\"0xffffffffffffffff\"") && line.owner == -1);
+}
+
+static void ambiguous_values_are_rejected(void)
+{
+    static const char *const cases[] = {"\"data\":\"\\ud800\"",
+                                        "\"data\":\"\\udc00\"",
+                                        "\"data\":\"\xed\xa0\x80\"",
+                                        "\"data\":\"\xc0\x80\"",
+                                        "\"data\":\"\t\"",
+                                        "\"data\":1",
+                                        "\"data\":null,\"data\":null",
+                                        "\"data\\u0000\":null",
+                                        "\"dataBase64\":null",
+                                        "\"data\":null,\"kind\":\"container\\u0000\"",
+                                        "\"data\":null,\"ttlMs\":0",
+                                        "\"data\":null,\"nextSequence\":1.0",
+                                        "\"data\":null,\"nextSequence\":2147483648",
+                                        "\"data\":null,\"nextSequence\":18446744073709551617",
+                                        "\"data\":null,\"znodes\":1"};
+    static const char zeroed[] = "{\"end\":true,\"znodes\":1\0}";
+    zk_export_line_t line;
+
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
+        CU_ASSERT_FALSE(read_with(&line, cases[i]));
+    CU_ASSERT_FALSE(zk_export_read(&line, zk_str_n(zeroed, sizeof(zeroed) - 1), arena, &note));
+}
+
 /* A line that is cut or changed in one byte is read completely or refused. */
 static void a_damaged_line_is_never_read_partly(void)
 {
@@ -192,13 +166,12 @@ static void the_next_sequence_number_is_computed_from_the_stat(void)
 }
 
 static const zk_test_t tests[] = {
-    {"strings are read with their escapes", strings_are_read_with_their_escapes},
-    {"malformed strings are refused", malformed_strings_are_refused},
-    {"integers are decimal and have limits", integers_are_decimal_and_have_limits},
     {"a line of an export is read to the same values",
      a_line_of_an_export_is_read_to_the_same_values},
     {"other JSON parsers can read a line of an export",
      other_json_parsers_can_read_a_line_of_an_export},
+    {"values are read exactly", values_are_read_exactly},
+    {"ambiguous values are rejected", ambiguous_values_are_rejected},
     {"a damaged line is never read partly", a_damaged_line_is_never_read_partly},
     {"the next sequence number is computed from the stat",
      the_next_sequence_number_is_computed_from_the_stat},
