@@ -157,7 +157,7 @@ def as_markdown(own: Table, commands: list[Table]) -> str:
 
 def paths_for(text: str) -> list[str]:
     """Which paths the placeholders in TEXT stand for; folders are offered with every kind."""
-    kinds = (("FILE", ":file"), ("CONFIG", ":cfg"), ("DIR", ":dir"))
+    kinds = (("FILE", ":file"), ("BACKUP", ":file"), ("SOURCE", ":file"), ("CONFIG", ":cfg"), ("DIR", ":dir"))
     return [kind for placeholder, kind in kinds if placeholder in text][:1]
 
 

@@ -178,7 +178,7 @@ static apr_status_t find_start(zk_past_t **past, const zk_history_t *history, si
     while (*next > 0) {
         const zk_history_file_t *snapshot = &history->snapshots[--*next];
 
-        if (snapshot->zxid > zxid || !zk_snapshot_looks_whole(snapshot->path, pool))
+        if (snapshot->zxid > zxid || (snapshot->reader == NULL && !zk_snapshot_looks_whole(snapshot->path, pool)))
             continue;
         if (zk_past_load(past, history, snapshot, zxid, top, pool, &why) == APR_SUCCESS)
             return APR_SUCCESS;

@@ -14,6 +14,7 @@
 #define SOURCES                                                                                                        \
     "CONFIG is a server's zoo.cfg. DIR is a data directory, an archive, or a copy of logs and snapshots. "             \
     "The default is this installation's zoo.cfg.\n"
+#define BACKUP_SOURCE "BACKUP is a file from 'zkcli backup'. It must be the only source, and needs no --at.\n"
 #define IDS_OPTION {"--ids", "N,N...", "create DIR/N, with myid, for each of these members", ZK_OPTION_ONCE}
 #define ABOVE_OPTION {"--above", "ZXID", "make new zxids exceed this zxid or fencing token", ZK_OPTION_ONCE}
 #define KEEP_SESSIONS_OPTION {"--keep-sessions", NULL, "do not expire sessions; safe only if no write was lost", 0}
@@ -30,11 +31,6 @@ static const zk_option_t at_option[] = {
 static const zk_option_t json_option[] = {{"--json", NULL, "print JSON", 0}, {NULL, NULL, NULL, 0}};
 static const zk_option_t dry_run_option[] = {
     {"--dry-run", NULL, "only show what would be done", 0}, {NULL, NULL, NULL, 0}};
-static const zk_option_t new_dirs_options[] = {
-    {"--to", "DIR", "output directory; must be empty or absent", ZK_OPTION_REQUIRED | ZK_OPTION_ONCE},
-    IDS_OPTION,
-    ABOVE_OPTION,
-    {NULL, NULL, NULL, 0}};
 
 /* ---- the past ---- */
 
@@ -53,26 +49,26 @@ static const command_t history = {
     .run = zk_tool_history};
 
 static const command_t get = {{.name = "get",
-                               .arguments = "PATH [CONFIG|DIR...]",
+                               .arguments = "PATH [CONFIG|DIR|BACKUP...]",
                                .purpose = "print a znode's data at a point in time",
-                               .details = SOURCES TIMES,
+                               .details = SOURCES BACKUP_SOURCE TIMES,
                                .options = {at_option, json_option},
                                .examples = "zktool get --at -2h /app/config conf/zoo.cfg\n"},
                               .run = zk_tool_print_at};
 
 static const command_t ls = {
     {.name = "ls",
-     .arguments = "PATH [CONFIG|DIR...]",
+     .arguments = "PATH [CONFIG|DIR|BACKUP...]",
      .purpose = "list a znode's children at a point in time",
-     .details = SOURCES TIMES,
+     .details = SOURCES BACKUP_SOURCE TIMES,
      .options = {at_option, ZK_OPTIONS({"-R --recursive", NULL, "list the whole subtree", 0}), json_option},
      .examples = "zktool ls --at '2026-12-24 02:40' -R /app conf/zoo.cfg\n"},
     .run = zk_tool_print_at};
 
 static const command_t export = {{.name = "export",
-                                  .arguments = "PATH [CONFIG|DIR...]",
+                                  .arguments = "PATH [CONFIG|DIR|BACKUP...]",
                                   .purpose = "export a subtree at a point in time, for 'zkcli import'",
-                                  .details = SOURCES TIMES,
+                                  .details = SOURCES BACKUP_SOURCE TIMES,
                                   .options = {at_option},
                                   .examples = "zktool export --at -2h /app conf/zoo.cfg > app.jsonl\n"},
                                  .run = zk_tool_print_at};
@@ -95,39 +91,18 @@ static const command_t backup = {{.name = "backup",
                                   .examples = "zktool backup monday.gz conf/zoo.cfg\n"},
                                  .run = zk_tool_backup};
 
-static const command_t restore_backup = {
-    {.name = "restore-backup",
-     .arguments = "FILE DATADIR",
-     .purpose = "create a data directory from a backup",
-     .details = "Prefer 'zktool recover', which also creates the directories of a whole ensemble. FILE comes from "
-                "'zkcli backup' or 'zktool backup'. DATADIR must have no snapshots or logs.\n",
-     .options = {ZK_OPTIONS(ABOVE_OPTION, KEEP_SESSIONS_OPTION), dry_run_option},
-     .examples = "zktool restore-backup monday.gz /var/lib/paddock/new\n"},
-    .run = zk_tool_restore_backup};
-
-static const command_t restore_at = {
-    {.name = "restore-at",
-     .arguments = "[CONFIG|DIR...]",
-     .purpose = "restore a point in time into new data directories",
-     .details = "Nothing is overwritten. It fails if an archive ends before TIME, unless TIME is 'now'.\n"
-                SOURCES TIMES,
-     .options = {ZK_OPTIONS({"--at", "TIME", "the time or zxid", ZK_OPTION_REQUIRED | ZK_OPTION_ONCE}),
-                 new_dirs_options, ZK_OPTIONS(KEEP_SESSIONS_OPTION), dry_run_option},
-     .examples = "zktool restore-at --at '2026-12-24 02:40' --to new conf/zoo.cfg\n"
-                 "zktool restore-at --at -2h --to new --ids 1,2,3 /mnt/archive\n"},
-    .run = zk_tool_restore_at};
-
 static const command_t restore_subtree = {
     {.name = "restore-subtree",
-     .arguments = "[CONFIG|DIR...]",
+     .arguments = "[CONFIG|DIR|BACKUP...]",
      .purpose = "restore a subtree in a running ensemble",
-     .details = "It shows the changes and asks for confirmation. Newer znodes are kept.\n" SOURCES TIMES,
-     .options = {ZK_OPTIONS({"--at", "TIME", "the time or zxid", ZK_OPTION_REQUIRED},
+     .details = "It shows the changes and asks for confirmation. Newer znodes are kept.\n" SOURCES BACKUP_SOURCE TIMES,
+     .options = {ZK_OPTIONS({"--at", "TIME", "the time or zxid; required unless the source is a backup", 0},
                             {"--path", "PATH", "the root of the subtree", ZK_OPTION_REQUIRED},
                             {"--into", "HOST:PORT", "servers of the ensemble", ZK_OPTION_REQUIRED},
                             {"--yes", NULL, "do not ask; required unless standard input is a terminal", 0}),
                  dry_run_option, zk_connect_option_list},
-     .examples = "zktool restore-subtree --at -10m --path /app --into zk1:2181 conf/zoo.cfg\n"},
+     .examples = "zktool restore-subtree --at -10m --path /app --into zk1:2181 conf/zoo.cfg\n"
+                 "zktool restore-subtree --path /app --into zk1:2181 monday.gz\n"},
     .run = zk_tool_restore_subtree};
 
 static const command_t undelete = {
@@ -153,41 +128,26 @@ static const command_t restore_damaged = {
      .examples = "zktool restore-damaged --dry-run /var/lib/paddock/default\n"},
     .run = zk_tool_restore_damaged};
 
-/* Its line is parsed again, by the table of the restore that choose_restore finds. */
-static const command_t restore = {
-    {.name = "restore",
-     .arguments = "[ARGUMENT...]",
-     .purpose = "run the restore-* command that matches the arguments",
-     .details = "The four forms run restore-backup, restore-at, restore-subtree and restore-damaged. "
-                "See their --help. To restore all data, prefer 'zktool recover'.\n",
-     .options = {ZK_OPTIONS({"--at", "TIME", "the time or zxid", 0},
-                            {"--to", "DIR", "output directory", 0},
-                            {"--ids", "N,N...", "the members of the new ensemble", 0},
-                            ABOVE_OPTION, KEEP_SESSIONS_OPTION,
-                            {"--path", "PATH", "the root of the subtree", 0},
-                            {"--into", "HOST:PORT", "servers of the running ensemble", 0},
-                            {"--yes", NULL, "do not ask for confirmation", 0}),
-                 dry_run_option, zk_connect_option_list},
-     .examples = "zktool restore monday.gz /var/lib/paddock/new\n",
-     .usage = "[--dry-run] FILE DATADIR\n"
-              "--at TIME --to DIR [OPTION...] [CONFIG|DIR...]\n"
-              "--at TIME --path PATH --into HOST:PORT [OPTION...] [CONFIG|DIR...]\n"
-              "[--dry-run] DATADIR [DATALOGDIR]\n"},
-    .run = NULL};
-
 static const command_t recover = {
     {.name = "recover",
-     .arguments = "SOURCE...",
+     .arguments = "[SOURCE...]",
      .purpose = "restore all data from a backup, an archive or surviving disks",
      .details = "It compares the sources, and restores the newest. A SOURCE is a zoo.cfg, dataDir, dataLogDir, archive "
                 "or a file from 'zkcli backup'. Stop all servers first, and include the observers. Without --to, it "
-                "only reports what each source would lose.\n",
-     .options = {ZK_OPTIONS({"--to", "DIR", "output directory; must be empty or absent", ZK_OPTION_ONCE}, IDS_OPTION,
+                "only reports what each source would lose. If the only source is a backup, DIR may also be a dataDir "
+                "without snapshots and logs.\n"
+                "With --at, it fails if an archive ends before TIME, unless TIME is 'now'. The default source is then "
+                "this installation's zoo.cfg.\n" TIMES,
+     .options = {ZK_OPTIONS({"--at", "TIME", "restore the state at this time or zxid", ZK_OPTION_ONCE},
+                            {"--to", "DIR", "output directory; must be empty or absent", ZK_OPTION_ONCE}, IDS_OPTION,
                             {"--use", "SOURCE", "restore this source instead of the newest", ZK_OPTION_ONCE},
-                            ABOVE_OPTION, KEEP_SESSIONS_OPTION)},
+                            ABOVE_OPTION, KEEP_SESSIONS_OPTION),
+                 dry_run_option},
      .examples = "zktool recover --to new monday.gz\n"
                  "zktool recover conf/zoo.cfg observer-data monday.gz\n"
-                 "zktool recover --to new --ids 1,2,3 /mnt/archive monday.gz\n"},
+                 "zktool recover --to new --ids 1,2,3 /mnt/archive monday.gz\n"
+                 "zktool recover --at '2026-12-24 02:40' --to new conf/zoo.cfg\n",
+     .usage = "[--to DIR] [OPTION...] SOURCE...\n--at TIME [--to DIR] [OPTION...] [SOURCE...]\n"},
     .run = zk_tool_recover};
 
 static const command_t import = {
@@ -196,8 +156,11 @@ static const command_t import = {
      .details = "The source may be ZooKeeper, ClickHouse Keeper or RaftKeeper. Stop its clients first: it must not "
                 "change. Data, ACLs, versions, times and zxids are kept; ephemeral znodes are not.\n",
      .options = {ZK_OPTIONS({"--from", "HOST:PORT", "servers of the source", ZK_OPTION_REQUIRED | ZK_OPTION_ONCE},
-                            {"--leave-out", "PATH", "do not import this subtree", ZK_OPTION_REPEATS}),
-                 new_dirs_options, zk_connect_option_list},
+                            {"--leave-out", "PATH", "do not import this subtree", ZK_OPTION_REPEATS},
+                            {"--to", "DIR", "output directory; must be empty or absent",
+                             ZK_OPTION_REQUIRED | ZK_OPTION_ONCE},
+                            IDS_OPTION, ABOVE_OPTION),
+                 zk_connect_option_list},
      .examples = "zktool import --from keeper1:9181 --to new --ids 1,2,3\n"},
     .run = zk_tool_import};
 
@@ -360,7 +323,7 @@ static const command_t version = {{.name = "version",
 
 static const command_t *const commands[] = {
     &history, &get, &ls, &export, &diff, &undelete,
-    &backup, &restore_backup, &restore_at, &restore_subtree, &restore_damaged, &restore, &recover, &import,
+    &backup, &restore_subtree, &restore_damaged, &recover, &import,
     &check, &txnlog, &snapshot, &summary, &compare, &cleanup, &force_new_ensemble, &readdress,
     &certs_create, &certs_check, &add_user, &help, &version, NULL};
 
@@ -379,13 +342,13 @@ static const zk_syntax_t own_syntax = {
     .flags = ZK_SYNTAX_KEEPS_UNKNOWN};
 
 static const zk_command_group_t groups[] = {
-    {"Check and restore", "check,recover,undelete,restore-subtree,restore-at,restore-damaged,import", false},
+    {"Check and restore", "check,recover,undelete,restore-subtree,restore-damaged,import", false},
     {"Repair an ensemble", "force-new-ensemble,readdress", false},
     {"Read the history", "history,get,ls,diff,export", false},
     {"Certificates and users", "certs create,certs check,add-user", false},
     {"Logs and snapshots", "txnlog,snapshot,summary,compare,cleanup", false},
     {"Help and version", "help,version", false},
-    {"Alternative commands", "backup,restore-backup,restore", true},
+    {"Alternative commands", "backup", true},
     {NULL, NULL, false}};
 
 static const zk_program_t program = {&own_syntax, syntax_of, groups};
@@ -441,32 +404,13 @@ int zk_tool_refuse(const zk_tool_t *tool, const zk_arguments_t *arguments, const
     return end_refused(tool, (const command_t *)(const void *)arguments->syntax); /* its first member */
 }
 
-/* The restore that the ARGUMENTS of `restore` fit; NULL if they do not tell. */
-static const command_t *choose_restore(const zk_arguments_t *arguments, apr_pool_t *pool)
-{
-    if (zk_arguments_has(arguments, "--to"))
-        return &restore_at;
-    if (zk_arguments_has(arguments, "--path") || zk_arguments_has(arguments, "--into"))
-        return &restore_subtree;
-    if (zk_arguments_has(arguments, "--at") || arguments->count == 0)
-        return NULL;
-    return zk_tool_is_file(arguments->words[0], pool) && arguments->count == 2 ? &restore_backup : &restore_damaged;
-}
-
 static int run(zk_tool_t *tool, const command_t *command, int argc, const char *const *argv)
 {
     zk_arguments_t arguments;
 
     if (!zk_program_parse(&arguments, &program, &command->syntax, argc, argv, tool->out, tool->err, tool->pool))
         return arguments.wants_help ? ZK_TOOL_OK : end_refused(tool, command);
-    if (command != &restore)
-        return command->run(tool, &arguments);
-    command = choose_restore(&arguments, tool->pool);
-    if (command != NULL)
-        return run(tool, command, argc, argv);
-    return zk_tool_refuse(tool, &arguments, "%s is missing",
-                          zk_arguments_has(&arguments, "--at") ? "--to DIR, or --path PATH --into HOST:PORT,"
-                                                               : "what to restore");
+    return command->run(tool, &arguments);
 }
 
 int zk_tool_run(zk_tool_t *tool, int argc, const char *const *argv)

@@ -8,6 +8,7 @@
 
 #include "base/decode.h"
 #include "config/survey.h"
+#include "zktool/restore/backup_read.h"
 #include "zktool/tool.h"
 
 const char *zk_tool_config_value(const zk_tool_config_t *config, const char *key)
@@ -60,7 +61,7 @@ apr_status_t zk_tool_check_distinct_configs(const char *const *paths, int count,
     for (int i = 0; count > 1 && i < count; i++) {
         zk_note_t ignored = {""};
 
-        if (!zk_tool_is_file(paths[i], pool) ||
+        if (!zk_tool_is_file(paths[i], pool) || zk_tool_looks_like_backup(paths[i], pool) ||
             zk_tool_read_config(&configs[i], paths[i], pool, &ignored) != APR_SUCCESS)
             continue;
         for (int k = 0; k < i; k++) {

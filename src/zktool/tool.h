@@ -40,8 +40,7 @@ typedef int zk_tool_command_fn_t(zk_tool_t *tool, const zk_arguments_t *argument
 
 zk_tool_command_fn_t zk_tool_history, zk_tool_diff, zk_tool_print_at; /* the last is get, ls and export */
 zk_tool_command_fn_t zk_tool_undelete, zk_tool_force_new_ensemble, zk_tool_readdress;
-zk_tool_command_fn_t zk_tool_backup, zk_tool_restore_backup, zk_tool_restore_at, zk_tool_restore_subtree,
-    zk_tool_restore_damaged, zk_tool_recover, zk_tool_import;
+zk_tool_command_fn_t zk_tool_backup, zk_tool_restore_subtree, zk_tool_restore_damaged, zk_tool_recover, zk_tool_import;
 zk_tool_command_fn_t zk_tool_check, zk_tool_txnlog, zk_tool_snapshot, zk_tool_summary, zk_tool_compare, zk_tool_cleanup;
 zk_tool_command_fn_t zk_tool_certs_create, zk_tool_certs_check, zk_tool_add_user;
 

@@ -50,7 +50,7 @@ def test_a_backup_under_load_has_all_that_was_acknowledged(build, server, zkcli,
     after = counter.sent
     counter.stop()
     assert ' %d znodes at zxid 0x' % (ZNODES + 5) in said
-    run(build.tool, 'restore', out / 'all.gz', out / 'data')
+    run(build.tool, 'recover', '--to', out / 'data', out / 'all.gz')
     restored = Client(Server(build.server, {'dataDir': out / 'data'}).start())
     assert restored.get('/n7') == Client(server).get('/n7')
     assert before <= int(restored.get('/count')) <= after
@@ -88,7 +88,7 @@ def test_its_name_says_the_compression_whatever_the_server_uses(build, zkcli, ou
     for name, magic in {'file': b'ZKSN', 'file.gz': b'\x1f\x8b', 'file.snappy': b'\x82SNAPPY\0'}.items():
         zkcli(server, 'backup', out / name)
         assert (out / name).read_bytes()[:len(magic)] == magic
-        assert 'is whole' in run(build.tool, 'restore', '--dry-run', out / name, out / 'dry').stdout
+        assert 'would restore' in run(build.tool, 'recover', '--dry-run', '--to', out / 'dry', out / name).stdout
 
 
 # ---- what goes wrong
@@ -172,7 +172,7 @@ def test_copies_are_as_private_as_the_data(build, zkcli, folder):
     log.write_bytes((out / 'logs/version-2/log.1').read_bytes())
     log.chmod(0o600)
     run(build.tool, 'backup', out / 'by-zktool', data, out / 'logs')
-    run(build.tool, 'restore', out / 'by-zktool', out / 'restored')
-    run(build.tool, 'restore', '--at', '0x2', '--to', out / 'at', data, out / 'logs')
+    run(build.tool, 'recover', '--to', out / 'restored', out / 'by-zktool')
+    run(build.tool, 'recover', '--at', '0x2', '--to', out / 'at', data, out / 'logs')
     run(build.tool, 'txnlog', '-r', '-y', log)
     assert open_files(out) + open_files(data / 'log.1.fixed') + open_files(archived) == []

@@ -306,10 +306,10 @@ def test_a_renamed_backup_is_recognized_by_its_content(build, zk, out, name, unp
     (out / name).write_bytes(unpack((out / NAME.search(said)[0]).read_bytes()))
     assert count in zk.fetch(out / name, out / 'copy.gz')
     assert count in run(build.tool, 'recover', '--to', out / 'recovered', out / name).stdout
-    run(build.tool, 'restore-backup', out / name, out / 'restored')
+    assert 'zookeeper' in run(build.tool, 'ls', '/', out / name).stdout
     assert '/zookeeper' in run(build.tool, 'snapshot', out / name).stdout
     (out / name).write_bytes((out / name).read_bytes()[:-20])
-    assert name in run(build.tool, 'restore-backup', out / name, out / 'truncated', code=1).stderr
+    assert name in run(build.tool, 'recover', '--to', out / 'truncated', out / name, code=1).stdout
 
 
 def assert_listed(zk, directory, *location):

@@ -65,7 +65,7 @@ class Drill:
         return [disk for disk in (member.data_dir, member.cfg['dataLogDir']) if disk]
 
     def restore_backup(self, data_dir):
-        self.shell('zktool restore-backup backup.gz %s' % data_dir)
+        self.shell('zktool recover --to %s backup.gz' % data_dir)
 
     def use_restored(self, server):
         """Reads or writes, and gives the archive time to record that."""

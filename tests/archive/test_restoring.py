@@ -110,7 +110,7 @@ def test_at_a_terminal_it_asks(build, server, client):
     at = hex(server.zxid())
     client.delete('/app')
     for answer, is_written in ('', False), ('yep', False), ('Y', True):
-        terminal = Terminal(build.tool, 'restore', '--at', at, '--path', '/app', '--into', server.address,
+        terminal = Terminal(build.tool, 'restore-subtree', '--at', at, '--path', '/app', '--into', server.address,
                             server.data_dir)
         terminal.wait_for_output('Write this to %s? (yes/no) ' % server.address)
         terminal.type(answer + '\n')
@@ -220,3 +220,13 @@ def test_a_time_in_a_missing_log_is_refused(server, client, restore):
     logs(server)[1].unlink()
     assert 'is not known: no log in' in restore(server, at, code=1)
     assert Client(server).get('/app') == b'3'
+
+
+def test_only_a_backup_needs_no_time(build, server, client, folder):
+    client.create('/app', b'saved')
+    run(build.tool, 'backup', folder + '/backup.gz', server.data_dir)
+    client.set('/app', b'changed')
+    command = build.tool, 'restore-subtree', '--path', '/app', '--into', server.address, '--yes'
+    assert "'--at' is missing" in run(*command, server.data_dir, code=2).stderr
+    run(*command, folder + '/backup.gz')
+    assert client.get('/app') == b'saved'

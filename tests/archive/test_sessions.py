@@ -15,7 +15,7 @@ from harness.waiting import wait_for
 from recipes.programs import LONG_MS, Dialogue, compile_curator
 
 pytestmark = pytest.mark.apart('the commands replace the data, or rewrite zoo.cfg')
-EACH_COMMAND = pytest.mark.parametrize('command', ['recover', 'restore-backup', 'restore-at', 'force-new-ensemble'])
+EACH_COMMAND = pytest.mark.parametrize('command', ['recover', 'recover backup', 'recover --at', 'force-new-ensemble'])
 
 
 class Accident:
@@ -38,12 +38,12 @@ class Accident:
         shutil.rmtree(data)
         if self.is_forced:
             shutil.copytree(self.copy, data)
-        elif self.command == 'restore-backup':
+        elif self.command == 'recover backup':
             run(self.tool, 'backup', backup, self.copy)
-        arguments = {'recover': ['--to', data, self.copy], 'restore-backup': [backup, data],
-                     'restore-at': ['--at', 'now', '--to', data, self.copy],
+        arguments = {'recover': ['--to', data, self.copy], 'recover backup': ['--to', data, backup],
+                     'recover --at': ['--at', 'now', '--to', data, self.copy],
                      'force-new-ensemble': ['--yes', self.server.config_path]}[self.command]
-        result = run(self.tool, self.command, *arguments, *options)
+        result = run(self.tool, self.command.split()[0], *arguments, *options)
         assert result.stderr == ''
         self.server.start(keep_config=True)
         return result.stdout

@@ -1,4 +1,4 @@
-"""Tests how `zktool restore-at` and `zktool recover` choose among archives, data directories and backups."""
+"""Tests how `zktool recover` chooses among archives, data directories and backups."""
 
 import shutil
 import time
@@ -48,7 +48,7 @@ def test_recover_prefers_a_data_directory_to_an_equal_archive(build, archive, to
     assert f'Using {server.data_dir}' in tool('recover', archive, server.data_dir)
 
 
-def test_restore_at_uses_the_most_complete_directory_and_fails_beyond_it(build, archive, tool):
+def test_recover_at_uses_the_most_complete_directory_and_fails_beyond_it(build, archive, tool):
     server = archiving(build, archive)
     Client(server).create('/early')
     wait_for_checkpoint(archive / 'standalone')
@@ -59,22 +59,22 @@ def test_restore_at_uses_the_most_complete_directory_and_fails_beyond_it(build, 
     server.kill()
     too_late = now()
     for at in ('now', quiet):
-        assert "using 'archive/standalone', which is complete up to" in tool('restore-at', '--at', at, '--to', at, 'archive')
+        assert "using 'archive/standalone', which is complete up to" in tool('recover', '--at', at, '--to', at, 'archive')
         tool('get', '/late', at)
-    assert 'is complete only up to' in tool('restore-at', '--at', too_late, '--to', 'new', 'archive', code=1)
-    assert "standalone' has later changes" in tool('restore-at', '--at', 'now', '--to', 'new', 'archive/server.1/')
+    assert 'is complete only up to' in tool('recover', '--at', too_late, '--to', 'new', 'archive', code=1)
+    assert "standalone' has later changes" in tool('recover', '--at', 'now', '--to', 'new', 'archive/server.1/')
     # Restored data has a higher zxid, but nothing newer.
     assert 'Using archive/standalone.' in tool('recover', 'new', 'archive')
 
 
-def test_restore_at_warns_of_an_unreadable_directory_in_the_archive(build, archive, tool):
+def test_recover_at_warns_of_an_unreadable_directory_in_the_archive(build, archive, tool):
     server = archiving(build, archive)
     Client(server).create('/a')
     wait_for_checkpoint(archive / 'standalone')
     server.kill()
     (archive / 'server.1').mkdir()
     (archive / 'server.1/log.1.gz').symlink_to('log.1.gz')  # unreadable even for root
-    assert 'was not compared' in tool('restore-at', '--at', 'now', '--to', 'new', 'archive/standalone')
+    assert 'was not compared' in tool('recover', '--at', 'now', '--to', 'new', 'archive/standalone')
 
 
 def test_a_start_on_an_empty_disk_never_hides_the_old_data(build, archive, tool):
@@ -85,13 +85,13 @@ def test_a_start_on_an_empty_disk_never_hides_the_old_data(build, archive, tool)
     server = archiving(build, archive)
     wait_for_checkpoint(archive / 'standalone-2')
     tool('check', 'archive/standalone-2')
-    assert 'only an empty tree' in tool('restore-at', '--at', 'now', '--to', 'a', 'archive/standalone-2', code=1)
-    assert "using 'archive/standalone'" in tool('restore-at', '--at', 'now', '--to', 'a', 'archive')
+    assert 'only an empty tree' in tool('recover', '--at', 'now', '--to', 'a', 'archive/standalone-2', code=1)
+    assert "using 'archive/standalone'" in tool('recover', '--at', 'now', '--to', 'a', 'archive')
     for path in ('/new', '/newer'):
         Client(server).create(path)
     wait_for_checkpoint(archive / 'standalone-2')
-    assert 'different histories' in tool('restore-at', '--at', 'now', '--to', 'b', 'archive', code=2)
-    assert "using 'archive/standalone'" in tool('restore-at', '--at', before, '--to', 'b', 'archive')
+    assert 'different histories' in tool('recover', '--at', 'now', '--to', 'b', 'archive', code=2)
+    assert "using 'archive/standalone'" in tool('recover', '--at', before, '--to', 'b', 'archive')
     assert 'choose one with --use' in tool('recover', '--to', 'c', 'archive', code=1)
     tool('recover', '--to', 'c', '--use', 'archive/standalone', 'archive')
     tool('get', '/old', 'c')
@@ -152,7 +152,7 @@ def test_deleted_logs_fail_a_backup_and_are_reported_by_a_recovery(build, tool, 
     server.start().wait_for_log('Snapshot taken', offset)  # that snapshot must not contain /b
     Client(server).create('/b')
     server.stop()
-    commands = ['recover'], ['restore-at', '--at', 'now', '--dry-run', '--to', 'new']
+    commands = ['recover'], ['recover', '--at', 'now', '--dry-run', '--to', 'new']
     for command in commands:
         assert 'deleted or truncated' not in tool(*command, server.config_path)
     newest = logs(server)[-1]
@@ -168,7 +168,7 @@ def test_undoing_a_restore_needs_the_logs_that_it_moved(build, folder, tool):
     server = Server(build.server, split=True).start()
     Client(server).create('/a')
     server.stop()
-    tool('restore-at', '--at', '0x1', '--to', 'new', server.config_path)
+    tool('recover', '--at', '0x1', '--to', 'new', server.config_path)
     Server(build.server, {'dataDir': Path(folder, 'new'), 'dataLogDir': server.cfg['dataLogDir']}).start().stop()
     assert 'move them back' in tool('check', server.config_path, code=2)
     server.launch().wait_for_log('move them back')
@@ -185,7 +185,7 @@ def test_a_copied_data_directory_without_its_logs_is_reported_despite_its_archiv
     Client(server).create('/a')
     wait_for_checkpoint(archive / 'standalone')
     server.kill()
-    for command in (['recover'], ['restore-at', '--at', 'now', '--dry-run', '--to', 'new']):
+    for command in (['recover'], ['recover', '--at', 'now', '--dry-run', '--to', 'new']):
         assert 'no transaction logs' in tool(*command, server.data_dir)
         assert 'no transaction logs' not in tool(*command, server.config_path)
 
@@ -198,7 +198,7 @@ def test_two_configurations_must_not_name_one_directory(build, folder, tool, key
     Path(folder, 'link').symlink_to(server.data_dir if key == 'dataDir' else server.cfg[key])
     Path(folder, 'copied.cfg').write_text(''.join(
         '%s=%s/%s\n' % (name, folder, 'link' if name == key else 'copy') for name in ('dataDir', 'dataLogDir')))
-    for command in (['recover'], ['restore-at', '--at', 'now', '--dry-run', '--to', 'new']):
+    for command in (['recover'], ['recover', '--at', 'now', '--dry-run', '--to', 'new']):
         assert 'name the same directory' in tool(*command, server.config_path, 'copied.cfg', code=2)
         assert server.data_dir + '/version-2' in tool(*command, server.config_path, server.config_path)
 
@@ -222,7 +222,7 @@ def restored(build, folder, tool):
     original = Server(build.server, {'dataDir': Path(folder, 'original')})
     change(original, creating('/early'))
     tool('backup', 'backup', 'original')
-    tool('restore-backup', 'backup', 'spare')
+    tool('recover', '--to', 'spare', 'backup')
     return original, Server(build.server, {'dataDir': Path(folder, 'spare')})
 
 
@@ -235,7 +235,7 @@ def test_a_rehearsal_that_only_reads_never_hides_later_writes(restored, tool, wr
     change(spare)
     report = tool('recover', 'spare', 'backup', 'original')
     assert 'Using original.' in report and 'probably a restored copy' in report
-    assert '  original: ' in tool('restore-at', '--at', 'now', '--to', 'new', 'spare', 'original', code=2)
+    assert '  original: ' in tool('recover', '--at', 'now', '--to', 'new', 'spare', 'original', code=2)
 
 
 def test_a_restore_is_chosen_only_if_it_has_all_changes_of_the_original(restored, folder, tool):
@@ -252,12 +252,12 @@ def test_a_restore_is_chosen_only_if_it_has_all_changes_of_the_original(restored
     assert 'undone' in tool('get', '/early', 'new')
 
 
-def test_restore_at_prefers_the_original_in_an_archive_to_its_rehearsal(restored, archive, tool):
+def test_recover_at_prefers_the_original_in_an_archive_to_its_rehearsal(restored, archive, tool):
     for server, name, actions in zip(restored, ['standalone', 'standalone-2'], [[creating('/late')], []]):
         server.cfg.update({'archive.dir': archive, 'archive.maxAge': '2s'})
         change(server, *actions, lambda client: wait_for_checkpoint(archive / name))
-    assert "using 'archive/standalone'" in tool('restore-at', '--at', 'now', '--to', 'new', 'archive')
-    assert 'warning' not in tool('restore-at', '--at', 'now', '--to', 'own', 'original')
+    assert "using 'archive/standalone'" in tool('recover', '--at', 'now', '--to', 'new', 'archive')
+    assert 'warning' not in tool('recover', '--at', 'now', '--to', 'own', 'original')
 
 
 def test_copies_of_a_data_directory_that_ran_separately_are_alternatives(build, restored, folder, tool):
@@ -284,5 +284,5 @@ def test_a_restore_warns_of_old_data_whose_epoch_it_cannot_read(restored, folder
     Path(folder, 'new').mkdir()
     Path(folder, 'new/myid').write_text('1')
     Path(folder, 'new/version-2.old').symlink_to('version-2.old')  # unreadable even for root
-    warning, = [line for line in tool('restore-backup', 'backup', 'new').splitlines() if 'warning' in line]
+    warning, = [line for line in tool('recover', '--to', 'new', 'backup').splitlines() if 'warning' in line]
     assert 'version-2.old' in warning and '--above' in warning

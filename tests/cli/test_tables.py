@@ -102,7 +102,7 @@ def test_every_command_is_in_one_group(program):
 
 def test_help_lists_the_commands_by_task_and_omits_only_the_alternatives(program):
     first, alternatives = {'zkserver': ('start', []), 'zkcli': ('ls', ['members']),
-                           'zktool': ('check', ['backup', 'restore-backup', 'restore'])}[program.name]
+                           'zktool': ('check', ['backup'])}[program.name]
     groups = groups_in_help(program)
     shown = [name for _, names in groups for name in names]
     assert shown[0] == first and all(0 < len(names) < 10 for _, names in groups)
@@ -230,7 +230,7 @@ def test_completion_offers_commands_values_and_paths(folder):
               'zkserver --config start sto': 'stop', 'zkserver start a': 'a.cfg all', 'zkserver join --data a': 'all',
               'zkserver join --auth a': 'a.cfg a.txt all', 'zkserver status --wait ': '', 'zkserver help jo': 'join',
               'zkserver pseudo-cluster re': 'remove restart', 'zkserver pseudo-cluster restart re': '',
-              'zktool restore a.t': 'a.txt',
+              'zktool restore-subtree a.t': 'a.txt',
               'zktool certs ': 'check create', 'zktool check --for=j': 'java', 'zktool check a.cfg --for ': 'java',
               'zkcli -server zk1:2181 getA': 'getAcl getAllChildrenNumber', 'zkcli -log w': 'warn', 'zkcli get a': ''}
     assert complete(list(wanted), folder) == {line: words.split() for line, words in wanted.items()}

@@ -215,7 +215,8 @@ def back_up(build, ensemble):
 def restore(build, backup, member, above=0):
     """Replaces the data of MEMBER by BACKUP, as the beginning of an epoch that is more than ABOVE; returns that."""
     shutil.rmtree(files_of(member))
-    return int(run(build.tool, 'restore', '--above', hex(above << 32), backup, member.data_dir).stdout.split()[-1])
+    run(build.tool, 'recover', '--above', hex(above << 32), '--to', member.data_dir, backup)
+    return int(Path(files_of(member), 'currentEpoch').read_text())
 
 
 def assert_3_replaces_nothing(ensemble):

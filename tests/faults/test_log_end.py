@@ -116,7 +116,7 @@ def test_all_tools_report_a_zeroed_page(build, server, folder):
     server.kill()
     log = zero(server, 2 * PAGE)
     assert 'is damaged' in run(build.tool, 'backup', Path(folder, 'backup'), server.data_dir, code=1).stderr
-    restore = ('restore-at', '--at', 'now', '--to', Path(folder, 'new'), server.data_dir)
+    restore = ('recover', '--at', 'now', '--to', Path(folder, 'new'), server.data_dir)
     assert 'is damaged' in run(build.tool, *restore, code=1).stderr
     assert 'the rest is unreadable' in run(build.tool, 'recover', server.data_dir).stdout
     assert 'is damaged' in run(build.tool, 'txnlog', log, code=1).stderr

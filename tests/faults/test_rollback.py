@@ -42,16 +42,16 @@ def test_without_digests(ours, roll_back):
     roll_back(server, '3.9.6')
 
 
-@pytest.mark.parametrize('command', ['backup', 'restore-backup', 'import'])
+@pytest.mark.parametrize('command', ['backup', 'recover', 'import'])
 def test_snapshots_of_zktool_without_digests(build, ours, roll_back, folder, command):
     source, target = (Server(ours, {'digest.enabled': 'false'}) for _ in range(2))
     Client(source.start()).create('/a')
     if command == 'backup':
         os.makedirs(target.data_dir + '/version-2')
         run(build.tool, 'backup', '%s/version-2/snapshot.%x' % (target.data_dir, source.zxid()), source.data_dir)
-    elif command == 'restore-backup':
+    elif command == 'recover':
         run(build.tool, 'backup', folder + '/backup', source.data_dir)
-        run(build.tool, 'restore-backup', folder + '/backup', target.data_dir)
+        run(build.tool, 'recover', '--to', target.data_dir, folder + '/backup')
     else:
         run(build.tool, 'import', '--from', source.address, '--to', target.data_dir)
     roll_back(target, '3.9.6')

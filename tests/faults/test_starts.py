@@ -144,7 +144,7 @@ def test_neither_the_server_nor_the_tools_combine_two_histories(ours, build):
     os.rename(home / 'volume', server.data_dir)
 
     assert_refused(server, 'different histories', log_dir)
-    for command in ['backup'], ['recover', '--to'], ['restore-at', '--at', '0x2', '--to']:
+    for command in ['backup'], ['recover', '--to'], ['recover', '--at', '0x2', '--to']:
         assert 'different histories' in run(build.tool, *command, home / 'result', server.config_path,
                                             code=1, merged=True).stdout
         assert not (home / 'result').exists()

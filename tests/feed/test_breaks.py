@@ -95,9 +95,9 @@ def test_a_restore_into_a_new_directory(ours, archive, source, has_archive):
     undone = write(server, b'undone')
     server.stop()
     if source == 'moment':
-        tool(server, 'restore', '--at', hex(good), '--to', new)
+        tool(server, 'recover', '--at', hex(good), '--to', new)
     else:
-        said(server, 'zktool', 'restore', backup, new)
+        said(server, 'zktool', 'recover', '--to', new, backup)
     server.cfg['dataDir'] = new
     assert_restored(server.start(), undone)
     history = tool(server, 'history', '/a')
@@ -135,7 +135,7 @@ def test_a_restore_of_damaged_files(ours, archive):
         shutil.copyfile(file, file.with_name(file.name.replace('.', '-', 1) + '.damaged'))
     undone = write(server.start(), b'undone')
     server.stop()
-    said(server, 'zktool', 'restore', server.data_dir)
+    said(server, 'zktool', 'restore-damaged', server.data_dir)
     write(server.start(), b'later')
     assert (follow(server, undone), follow(server, good)) == (GONE, 1)
     assert '"undone"' not in tool(server, 'history', '/a')

@@ -2,7 +2,7 @@
 
 A server, ours or Java's, gets random writes: transactions of several operations, ephemerals, ACLs, sessions that end
 and begin, a restart. Snapshots and logs roll often. At random moments the whole tree is read, with the zxid of the
-server. `zktool restore --at` then makes a data directory of each moment.
+server. `zktool recover --at` then makes a data directory of each moment.
 """
 
 import base64
@@ -104,7 +104,7 @@ def zktool(build, *words, warning=None):
 def restore(build, past, zxid, target):
     """ZooKeeper 3.8.0 sometimes logs a digest that its own tree does not have, and says so. Then zktool warns too."""
     is_wrong = 'org.apache.zookeeper.server.DataTree - First digest mismatch' in past.server.log()
-    zktool(build, 'restore', '--at', hex(zxid), '--to', target, '--keep-sessions', past.server.data_dir,
+    zktool(build, 'recover', '--at', hex(zxid), '--to', target, '--keep-sessions', past.server.data_dir,
            warning='does not have the digest' if is_wrong else None)
     return target
 

@@ -201,6 +201,10 @@ def backup(reader, box):
     box.write('super.txt', 'super:PASSWORD\n')
     box.write('rclone.conf', reader.page.block('[store]').replace('https://s3.example.org', 'http://127.0.0.1:%d' % s3.port))
     box.run('mkdir /mnt/backups && zkcli -q create -p /app/a')
+    reader.read_to('zktool restore-subtree')
+    box.run('zkcli -q delete /app/a')
+    reader.answer('zktool restore-subtree', '(yes/no) ', 'yes')
+    assert box.run('zkcli -q ls /app').split() == ['a']
     reader.read_on()
     box.run('zktool recover --to from-s3 from-s3.gz')
     for directory in 'new-data', 'from-s3':

@@ -35,7 +35,8 @@ def test_all_commands_hand_over_their_files(build, home, server, owner, mode):
             (build.server, 'initialize', '--configfile=./initialized.cfg', '--myid=1'),
             (build.server, 'pseudo-cluster', '3', 'cluster', '--no-start'),
             (build.tool, 'add-user', '--password-file', password, 'users', 'bob'),
-            (build.tool, 'restore-backup', backup, 'restored'),
+            (build.tool, 'recover', '--to', 'restored', backup),
+            (build.tool, 'recover', '--to', 'initialized/data', backup),
             (build.tool, 'recover', '--to', 'recovered', '--ids', '1,2', server.data_dir)):
         run_strictly(place, *command)
     assert run(*as_account(SERVICE), 'find', '!', '-readable', '-o', '!', '-writable', cwd=place).stdout == ''

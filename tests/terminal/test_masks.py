@@ -107,7 +107,7 @@ def test_zktool_masks_results_and_errors(build, filled, folder, term):
     filled.stop()
     data = '%s/%s' % (folder, TEXT)
     shutil.copytree(filled.data_dir, data)
-    run(build.tool, 'restore', '--keep-sessions', '--at', 'now', '--to', folder + '/new', data)
+    run(build.tool, 'recover', '--keep-sessions', '--at', 'now', '--to', folder + '/new', data)
     log, first, last = logs(filled)[0], snapshots(filled)[0], next(Path(folder, 'new').glob('*/snapshot.*'))
     missing = data + '/missing'
     commands = [
@@ -117,7 +117,7 @@ def test_zktool_masks_results_and_errors(build, filled, folder, term):
         ['diff', '--json', '0x1', 'now', '/app', data], ['txnlog', log], ['snapshot', last],
         ['snapshot', '-json', last], ['summary', last, '/', '9'],
         ['compare', '-l', first, '-r', last, '-b', '0', '-n', '0'], ['check', data], ['backup', data + '.gz', data],
-        ['restore', '--at', 'now', '--to', data + '.new', data], ['restore', data + '.gz', data + '.other'],
+        ['recover', '--at', 'now', '--to', data + '.new', data], ['recover', '--to', data + '.other', data + '.gz'],
         ['get', '/missing' + NAME, data], ['get', '--at', TEXT, '/app', data], ['snapshot', missing],
         ['txnlog', missing], ['cleanup', '-n', '3', missing], ['certs', 'check', missing], [TEXT]]
     assert_all_masked([[build.tool, *words] for words in commands], term)
@@ -126,8 +126,8 @@ def test_zktool_masks_results_and_errors(build, filled, folder, term):
 def test_zktool_masks_what_it_would_restore(build, filled, client):
     zxid = hex(filled.zxid())
     client.set(PATH, b'changed')
-    assert_all_masked([[build.tool, 'restore', '--at', zxid, '--path', '/app', '--into', filled.address, '--dry-run',
-                        filled.data_dir]], 'xterm')
+    assert_all_masked([[build.tool, 'restore-subtree', '--at', zxid, '--path', '/app', '--into', filled.address,
+                        '--dry-run', filled.data_dir]], 'xterm')
 
 
 def answer_always(listener, answer):

@@ -2,6 +2,7 @@
  * of a moment in them. */
 #include "zktool/history/history_files.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 #include <apr_env.h>
@@ -16,6 +17,7 @@
 #include "tree/path.h"
 #include "zktool/configured.h"
 #include "zktool/history/archive_files.h"
+#include "zktool/restore/backup_read.h"
 #include "zktool/text.h"
 
 static const char *environment(const char *name, apr_pool_t *pool)
@@ -92,11 +94,22 @@ static apr_status_t add_config(sources_t *sources, const char *path, apr_pool_t 
     return APR_SUCCESS;
 }
 
+bool zk_tool_is_backup(const char *word, apr_pool_t *pool)
+{
+    const char *name = zk_tool_base_name(word);
+    int64_t zxid;
+
+    return !zk_data_name_parse(name, "log", &zxid, NULL) && !zk_data_name_parse(name, "snapshot", &zxid, NULL) &&
+           zk_tool_looks_like_backup(word, pool);
+}
+
 static apr_status_t add_word(sources_t *sources, const char *word, apr_pool_t *pool,
                              zk_note_t *note)
 {
     apr_status_t rv;
 
+    if (zk_tool_is_backup(word, pool))
+        return zk_note(note, ZK_E_USAGE, "'%s' is a backup, so it must be the only source", word);
     if (zk_tool_is_file(word, pool))
         return add_config(sources, word, pool, note);
     rv = zk_tool_enter_archive(&word, pool, note);
@@ -173,6 +186,8 @@ apr_status_t zk_tool_open_history(zk_history_t **history, const char *const *wor
     apr_status_t rv = APR_SUCCESS;
     int i;
 
+    if (count == 1 && zk_tool_is_backup(words[0], pool))
+        return zk_tool_open_backup(history, words[0], pool, note);
     if (count == 0) {
         config = zk_tool_find_config(pool);
         if (config == NULL)
@@ -283,6 +298,9 @@ apr_status_t zk_tool_find_moment(int64_t *zxid, const zk_history_t *history, con
         return zk_note(note, ZK_E_CORRUPT, "the state at '%s' is not known: %s", text, gap.text);
     if (*zxid >= 0)
         return APR_SUCCESS;
+    if (history->dirs_count == 0)
+        return zk_note(note, ZK_E_USAGE, "%s is a backup, which has no history, only the state at zxid 0x%" PRIx64,
+                       history->folders, (uint64_t)history->snapshots[0].zxid);
     return zk_note(note, ZK_E_USAGE, "%s%s'%s' is before all that the logs in %s have; %s%s",
                    option, *option != '\0' ? " " : "", text, history->folders,
                    describe_start(history, pool), zk_tool_describe_rest(history, pool));

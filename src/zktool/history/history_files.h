@@ -10,10 +10,14 @@
 /* The configuration that a server of this installation reads; NULL if there is none. */
 const char *zk_tool_find_config(apr_pool_t *pool);
 
+/* True if WORD names a backup.  A file with the name of a server's snapshot is none, because it needs its logs. */
+bool zk_tool_is_backup(const char *word, apr_pool_t *pool);
+
 /* Open the history that the COUNT arguments WORDS name: data directories, other folders with logs
  * and snapshots, and configurations, which stand for their dataDir, dataLogDir and archive.  The
  * archive of a data directory belongs to it.  Without arguments: the configuration of this
- * installation (ZOOCFGDIR and ZOOCFG, else the zoo.cfg beside the program). */
+ * installation (ZOOCFGDIR and ZOOCFG, else the zoo.cfg beside the program).  A backup must be the
+ * only argument. */
 apr_status_t zk_tool_open_history(zk_history_t **history, const char *const *words, int count,
                                   apr_pool_t *pool, zk_note_t *note);
 

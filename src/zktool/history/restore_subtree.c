@@ -195,6 +195,7 @@ int zk_tool_read_subtree(zk_tool_subtree_t *words, zk_tool_t *tool, const zk_arg
 
 int zk_tool_restore_subtree(zk_tool_t *tool, const zk_arguments_t *arguments)
 {
+    const char *at = zk_arguments_value(arguments, "--at");
     zk_tool_subtree_t words;
     zk_deletion_t deletion;
     zk_past_t *past;
@@ -206,11 +207,13 @@ int zk_tool_restore_subtree(zk_tool_t *tool, const zk_arguments_t *arguments)
 
     if (code != ZK_TOOL_OK)
         return code;
+    if (at == NULL && (arguments->count != 1 || !zk_tool_is_backup(arguments->words[0], tool->pool)))
+        return zk_tool_refuse(tool, arguments, "option '--at' is missing; only a backup needs none");
     rv = zk_tool_open_and_warn(&history, tool, arguments->words, arguments->count, &note);
     scope = zk_subtree_scope(zk_str(words.path));
     if (rv == APR_SUCCESS)
-        rv = zk_tool_open_past(&past, history, "--at", zk_arguments_value(arguments, "--at"),
-                               apr_pstrmemdup(tool->pool, scope.data, zk_str_size(scope)), tool->pool, &note);
+        rv = zk_tool_open_past(&past, history, "--at", at, apr_pstrmemdup(tool->pool, scope.data, zk_str_size(scope)),
+                               tool->pool, &note);
     if (rv != APR_SUCCESS)
         return zk_tool_report(tool, &note);
     if (zk_deletion_spans(&deletion, history, zk_str(words.path), past->zxid, tool->pool))

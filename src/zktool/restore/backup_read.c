@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include <apr_mmap.h>
+#include <apr_strings.h>
 
 #include "base/file_in_use.h"
 #include "cli/backup_format.h"
@@ -67,8 +68,41 @@ apr_status_t zk_tool_read_backup(const char *path, int64_t string_bytes_max, con
     return rv;
 }
 
+static apr_status_t on_node(void *baton, zk_str_t path, zk_str_t data, int64_t acl_id,
+                            const zk_stat_persisted_t *stat)
+{
+    int64_t *last = baton;
+
+    (void)path;
+    (void)data;
+    (void)acl_id;
+    *last = stat->mzxid > *last ? stat->mzxid : *last;
+    *last = stat->pzxid > *last ? stat->pzxid : *last;
+    return APR_SUCCESS;
+}
+
+apr_status_t zk_tool_open_backup(zk_history_t **history, const char *path, apr_pool_t *pool, zk_note_t *note)
+{
+    zk_history_file_t *file = apr_palloc(pool, sizeof(*file));
+    const zk_store_sink_t sink = {.baton = &file->zxid, .node = on_node};
+    zk_snapshot_info_t info;
+    apr_status_t rv;
+
+    *file = (zk_history_file_t){.path = path, .reader = zk_tool_read_backup};
+    rv = zk_tool_read_backup(path, INT32_MAX, &sink, &info, pool, note);
+    if (rv != APR_SUCCESS)
+        return rv;
+    if (info.has_last_zxid && info.last_zxid > file->zxid) /* before ZooKeeper 3.9, only the znodes show the zxid */
+        file->zxid = info.last_zxid;
+    *history = apr_palloc(pool, sizeof(**history));
+    **history = (zk_history_t){
+        .snapshots = file, .snapshots_count = 1, .folders = apr_psprintf(pool, "'%s'", path), .pool = pool};
+    return APR_SUCCESS;
+}
+
 bool zk_tool_looks_like_backup(const char *path, apr_pool_t *scratch)
 {
-    return zk_data_name_compression(path) != ZK_COMPRESSION_NONE ||
-           find_compression(path, scratch) != ZK_COMPRESSION_NONE || zk_snapshot_looks_whole(path, scratch);
+    return zk_tool_is_file(path, scratch) &&
+           (zk_data_name_compression(path) != ZK_COMPRESSION_NONE ||
+            find_compression(path, scratch) != ZK_COMPRESSION_NONE || zk_snapshot_looks_whole(path, scratch));
 }

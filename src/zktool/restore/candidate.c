@@ -30,7 +30,7 @@ apr_status_t zk_candidate_open(zk_candidate_t *candidate, const char *const *wor
     rv = zk_tool_open_history(&candidate->history, words, count, pool, &candidate->problem);
     if (rv == APR_SUCCESS)
         candidate->logged_zxid = zk_tool_logged_zxid(candidate->history, pool);
-    candidate->is_archive = rv == APR_SUCCESS;
+    candidate->is_archive = rv == APR_SUCCESS && candidate->history->dirs_count > 0;
     for (size_t i = 0; candidate->is_archive && i < candidate->history->dirs_count; i++)
         candidate->is_archive = zk_tool_is_archived(candidate->history->dirs[i], pool);
     if (candidate->is_archive)
@@ -256,7 +256,7 @@ apr_status_t zk_candidate_restore(const zk_candidate_t *candidate, zk_past_t *pa
         return rv;
     if (candidate->has_bad_digest)
         fprintf(dirs->tool->err,
-                "restore: warning: the tree at zxid 0x%" PRIx64
+                "recover: warning: the tree at zxid 0x%" PRIx64
                 " does not have the digest that the log says; compare it with a server's\n",
                 (uint64_t)past->zxid);
     fputs(expired, dirs->tool->out);

@@ -63,12 +63,32 @@ static bool has_parent(const char *dir, apr_pool_t *pool)
            apr_filepath_merge(&parent, whole, "..", 0, pool) == APR_SUCCESS && zk_tool_is_dir(parent, pool);
 }
 
+/* TO has files, such as myid or a renamed version-2.  It must have no snapshot and no log. */
+static apr_status_t take_data_dir(zk_new_dirs_t *dirs, zk_note_t *note)
+{
+    const char *dir = apr_pstrcat(dirs->tool->pool, dirs->to, "/" ZK_STORE_VERSION_DIR, NULL);
+    const zk_data_file_t *files;
+    size_t count = 0;
+    apr_status_t rv = zk_data_files_list(&files, &count, dir, "snapshot", dirs->tool->pool, note);
+
+    dirs->is_in_place = true;
+    if (rv == APR_SUCCESS && count == 0)
+        rv = zk_data_files_list(&files, &count, dir, "log", dirs->tool->pool, note);
+    if (rv != APR_SUCCESS || count == 0)
+        return rv;
+    return zk_note(note, ZK_E_USAGE, "'%s' has data of a server, such as '%s', and nothing is overwritten: rename it",
+                   dir, files[0].name);
+}
+
 apr_status_t zk_new_dirs_take(zk_new_dirs_t *dirs, zk_note_t *note)
 {
     apr_pool_t *pool = dirs->tool->pool;
     const char *const *names;
-    apr_status_t rv = zk_dir_list(&names, dirs->to, pool, note);
+    apr_status_t rv;
 
+    if (dirs->may_be_data_dir)
+        dirs->to = zk_tool_data_dir(dirs->to, pool);
+    rv = zk_dir_list(&names, dirs->to, pool, note);
     plat_owner_enable();
     if (APR_STATUS_IS_ENOENT(rv) && dirs->dry_run)
         return has_parent(dirs->to, pool) ? APR_SUCCESS : zk_note(note, rv, "cannot create '%s'", dirs->to);
@@ -78,13 +98,16 @@ apr_status_t zk_new_dirs_take(zk_new_dirs_t *dirs, zk_note_t *note)
         plat_owner_inherit(dirs->to, pool);
         return rv == APR_SUCCESS ? rv : zk_note(note, rv, "cannot create '%s'", dirs->to);
     }
-    for (; *names != NULL; names++)
-        if (strcmp(*names, "lost+found") != 0)
-            return zk_note(note, ZK_E_USAGE,
-                           "'%s' has '%s' in it, and nothing is overwritten: name an empty directory, or "
-                           "one that does not exist",
-                           dirs->to, *names);
-    return rv;
+    if (*names != NULL && strcmp(*names, "lost+found") == 0)
+        names++;
+    if (*names == NULL)
+        return rv;
+    if (dirs->may_be_data_dir)
+        return take_data_dir(dirs, note);
+    return zk_note(note, ZK_E_USAGE,
+                   "'%s' has '%s' in it, and nothing is overwritten: name an empty directory, or "
+                   "one that does not exist",
+                   dirs->to, *names);
 }
 
 /* ---- writing ---- */
@@ -143,7 +166,8 @@ apr_status_t zk_new_dirs_write(zk_new_dirs_t *dirs, zk_past_t *past, int64_t epo
     apr_status_t rv = APR_SUCCESS;
 
     for (int i = 0; rv == APR_SUCCESS && i < servers_count(dirs); i++) {
-        const zk_store_options_t options = {.data_dir = path_of(dirs, i, "/" UNFINISHED), .force_sync = true};
+        const zk_store_options_t options = {.data_dir = path_of(dirs, i, dirs->is_in_place ? "" : "/" UNFINISHED),
+                                            .force_sync = true};
         zk_store_t *store;
 
         zk_store_describe(&store, &options, pool);
@@ -175,7 +199,7 @@ apr_status_t zk_new_dirs_finish(const zk_new_dirs_t *dirs, zk_note_t *note)
 {
     apr_status_t rv = APR_SUCCESS;
 
-    for (int i = 0; rv == APR_SUCCESS && i < servers_count(dirs); i++)
+    for (int i = 0; rv == APR_SUCCESS && !dirs->is_in_place && i < servers_count(dirs); i++)
         rv = finish_server(dirs, i);
     if (rv == APR_SUCCESS && dirs->ids_count > 0)
         rv = plat_dir_sync(dirs->to);
@@ -217,7 +241,7 @@ static void empty_dir(const char *dir, int depth, apr_pool_t *pool)
 
 void zk_new_dirs_remove(const zk_new_dirs_t *dirs)
 {
-    if (!dirs->dry_run)
+    if (!dirs->dry_run && !dirs->is_in_place)
         empty_dir(dirs->to, 4, dirs->tool->pool);
     if (dirs->made_dir)
         apr_dir_remove(dirs->to, dirs->tool->pool);

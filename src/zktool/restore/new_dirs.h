@@ -1,7 +1,7 @@
 /* new_dirs.h -- makes the data directory of a new server, or those of a new ensemble, from a tree.
  *
  * The calls come in the order of this file.  Everything is written below tmp-restore, and version-2 gets its place when
- * all is complete and durable. */
+ * all is complete and durable.  Only an existing dataDir is written in place. */
 #ifndef ZK_ZKTOOL_RESTORE_NEW_DIRS_H
 #define ZK_ZKTOOL_RESTORE_NEW_DIRS_H
 
@@ -17,6 +17,8 @@ typedef struct zk_new_dirs {
     int ids_count; /* 0: one server without an id */
     bool dry_run;  /* set by the caller: TO is only looked at */
     bool expires_sessions; /* set by the caller, for zk_candidate_restore */
+    bool may_be_data_dir;  /* set by the caller: TO may have other files than snapshots and logs */
+    bool is_in_place;      /* it has such files */
     bool made_dir; /* TO did not exist */
     bool is_blocked;
     int64_t epoch;        /* of --above, until the new one is chosen */
@@ -26,7 +28,7 @@ typedef struct zk_new_dirs {
 /* Read the options --to, --ids and --above; returns ZK_TOOL_OK, or the exit code after rejecting them. */
 int zk_new_dirs_parse(zk_new_dirs_t *dirs, const zk_tool_t *tool, const zk_arguments_t *arguments);
 
-/* TO must be empty, or not exist; then it is created. */
+/* TO must be empty, or not exist; then it is created.  See also `may_be_data_dir`. */
 apr_status_t zk_new_dirs_take(zk_new_dirs_t *dirs, zk_note_t *note);
 
 /* Optional: put a plain file in the place of each version-2.  If the process is killed, no server starts there with an

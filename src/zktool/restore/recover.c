@@ -1,4 +1,5 @@
 /* recover.c -- zktool recover: compares the data that has survived a loss of disks, and restores the most complete.
+ * recover_at.c handles the option --at.
  *
  * Only one tree is in memory at a time, so the chosen source is loaded twice. */
 #include "zktool/tool.h"
@@ -16,7 +17,7 @@
 #include "zktool/restore/candidate.h"
 #include "zktool/restore/expire_sessions.h"
 #include "zktool/restore/lineage.h"
-#include "zktool/restore/restore_backup.h"
+#include "zktool/restore/recover_at.h"
 #include "zktool/text.h"
 
 typedef struct survivor {
@@ -28,7 +29,6 @@ typedef struct survivor {
 typedef struct recover_job {
     zk_tool_t *tool;
     apr_array_header_t *survivors; /* of zk_candidate_t *, the best first once they are sorted */
-    apr_array_header_t *configs;   /* of const char * */
     int alternatives;
     zk_tool_progress_t progress;
     int64_t known_epoch;
@@ -88,20 +88,6 @@ static void add_directory(recover_job_t *job, const char *dir)
     }
 }
 
-static void add_backup(recover_job_t *job, const char *path)
-{
-    apr_pool_t *pool = job->tool->pool;
-    zk_candidate_t *backup = add_survivor(job, path);
-    zk_history_file_t *file = apr_pcalloc(pool, sizeof(*file));
-
-    file->path = path;
-    file->reader = zk_tool_read_backup;
-    if (zk_tool_verify_backup(&file->zxid, path, pool, &backup->problem) != APR_SUCCESS)
-        return;
-    backup->history = apr_palloc(pool, sizeof(*backup->history));
-    *backup->history = (zk_history_t){.snapshots = file, .snapshots_count = 1, .folders = path, .pool = pool};
-}
-
 /* PATH is a backup or a configuration. */
 static void add_file(recover_job_t *job, const char *path)
 {
@@ -110,7 +96,9 @@ static void add_file(recover_job_t *job, const char *path)
     zk_note_t note = {""};
 
     if (zk_tool_looks_like_backup(path, pool)) {
-        add_backup(job, path);
+        zk_candidate_t *backup = add_survivor(job, path);
+
+        (void)zk_tool_open_backup(&backup->history, path, pool, &backup->problem);
         return;
     }
     if (zk_tool_read_config(&config, path, pool, &note) != APR_SUCCESS) {
@@ -118,7 +106,6 @@ static void add_file(recover_job_t *job, const char *path)
                 note.text);
         return;
     }
-    APR_ARRAY_PUSH(job->configs, const char *) = path;
     if (zk_tool_is_dir(config.data_dir, pool) && (config.log_dir == NULL || zk_tool_is_dir(config.log_dir, pool))) {
         (void)zk_candidate_open(add_survivor(job, path), &path, 1, pool);
     } else {
@@ -284,17 +271,20 @@ static survivor_t *choose_survivor(const recover_job_t *job, const char *use, zk
     return chosen;
 }
 
-static apr_status_t recover(recover_job_t *job, const char *use, zk_new_dirs_t *dirs, zk_note_t *note)
+static apr_status_t recover_newest(recover_job_t *job, const zk_arguments_t *arguments, zk_new_dirs_t *dirs,
+                                   zk_note_t *note)
 {
     const zk_tool_t *tool = job->tool;
     survivor_t *chosen;
     zk_past_t *past;
 
+    for (int i = 0; i < arguments->count; i++)
+        (zk_tool_is_file(arguments->words[i], tool->pool) ? add_file : add_directory)(job, arguments->words[i]);
     examine_all(job);
     for (int i = 0; i < job->survivors->nelts; i++)
         print_survivor(job, survivor_at(job, i));
     fflush(tool->out);
-    chosen = choose_survivor(job, use, note);
+    chosen = choose_survivor(job, zk_arguments_value(arguments, "--use"), note);
     if (chosen == NULL)
         return ZK_E_NOT_FOUND;
     fprintf(tool->out, "\nUsing %s. Any writes after %s are lost.\n", chosen->data.name,
@@ -303,10 +293,8 @@ static apr_status_t recover(recover_job_t *job, const char *use, zk_new_dirs_t *
         fprintf(tool->out, "Its server had no later write up to %s.\n",
                 zk_cli_time(chosen->data.complete_ms, ZK_TIME_ISO).text);
     zk_candidate_print_restore(tool->out, &chosen->data);
-    if (dirs->to == NULL) {
-        fputs("Nothing was written. To create data directories, add --to DIR --ids N,N...\n", tool->out);
+    if (dirs->to == NULL)
         return APR_SUCCESS;
-    }
     past = load_survivor(chosen, tool->pool, note);
     zk_tool_progress_clear(&job->progress);
     if (past == NULL || past->zxid != chosen->data.last.zxid)
@@ -316,9 +304,8 @@ static apr_status_t recover(recover_job_t *job, const char *use, zk_new_dirs_t *
 
 int zk_tool_recover(zk_tool_t *tool, const zk_arguments_t *arguments)
 {
-    recover_job_t job = {.tool = tool,
-                         .survivors = apr_array_make(tool->pool, 8, sizeof(zk_candidate_t *)),
-                         .configs = apr_array_make(tool->pool, 8, sizeof(const char *))};
+    recover_job_t job = {.tool = tool, .survivors = apr_array_make(tool->pool, 8, sizeof(zk_candidate_t *))};
+    bool has_time = zk_arguments_has(arguments, "--at");
     zk_note_t note = {""};
     zk_new_dirs_t dirs;
     int code = zk_new_dirs_parse(&dirs, tool, arguments);
@@ -326,25 +313,26 @@ int zk_tool_recover(zk_tool_t *tool, const zk_arguments_t *arguments)
 
     if (code != ZK_TOOL_OK)
         return code;
+    if (!has_time && arguments->count == 0)
+        return zk_tool_refuse(tool, arguments, "SOURCE is missing");
+    if (has_time && zk_arguments_has(arguments, "--use"))
+        return zk_tool_refuse(tool, arguments, "--at and --use exclude each other; pass only the source to restore");
+    for (int i = 0; i < arguments->count; i++)
+        if (!zk_tool_is_file(arguments->words[i], tool->pool) && !zk_tool_is_dir(arguments->words[i], tool->pool))
+            return zk_tool_refuse(tool, arguments, "'%s' does not exist or is not accessible", arguments->words[i]);
+    dirs.dry_run = zk_arguments_has(arguments, "--dry-run");
     dirs.expires_sessions = zk_expire_sessions_is_wanted(arguments);
-    for (int i = 0; i < arguments->count; i++) {
-        const char *word = arguments->words[i];
-
-        if (zk_tool_is_file(word, tool->pool))
-            add_file(&job, word);
-        else if (zk_tool_is_dir(word, tool->pool))
-            add_directory(&job, word);
-        else
-            return zk_tool_refuse(tool, arguments, "'%s' does not exist or is not accessible", word);
-    }
-    rv = zk_tool_check_distinct_configs((const char *const *)(void *)job.configs->elts, job.configs->nelts, tool->pool,
-                                        &note);
+    dirs.may_be_data_dir =
+        dirs.ids_count == 0 && arguments->count == 1 && zk_tool_looks_like_backup(arguments->words[0], tool->pool);
+    rv = zk_tool_check_distinct_configs(arguments->words, arguments->count, tool->pool, &note);
     if (rv == APR_SUCCESS && dirs.to != NULL)
         rv = zk_new_dirs_take(&dirs, &note);
     if (rv != APR_SUCCESS)
         return zk_tool_fail(tool, "recover", rv, &note);
-    rv = recover(&job, zk_arguments_value(arguments, "--use"), &dirs, &note);
+    rv = has_time ? zk_tool_recover_at(tool, arguments, &dirs, &note) : recover_newest(&job, arguments, &dirs, &note);
     if (rv != APR_SUCCESS && dirs.to != NULL)
         zk_new_dirs_remove(&dirs);
+    if (rv == APR_SUCCESS && dirs.to == NULL)
+        fputs("Nothing was written. To create data directories, add --to DIR --ids N,N...\n", tool->out);
     return rv == APR_SUCCESS ? ZK_TOOL_OK : zk_tool_fail(tool, "recover", rv, &note);
 }

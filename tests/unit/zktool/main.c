@@ -3,7 +3,7 @@
 
 extern const zk_test_suite_t suite_tool, suite_txnlog, suite_snapshot, suite_check, suite_cleanup,
     suite_compare, suite_java, suite_restore_damaged, suite_summary, suite_text, suite_certs,
-    suite_history, suite_at, suite_restore_at, suite_backup;
+    suite_history, suite_at, suite_recover, suite_backup;
 
 int main(int argc, const char *const *argv)
 {
@@ -12,7 +12,7 @@ int main(int argc, const char *const *argv)
         &suite_snapshot, &suite_check, &suite_cleanup,
         &suite_compare,  &suite_java,  &suite_restore_damaged,
         &suite_summary,  &suite_certs,
-        &suite_history,  &suite_at,    &suite_restore_at,
+        &suite_history,  &suite_at,    &suite_recover,
         &suite_backup,   NULL};
 
     return zk_test_run(argc, argv, suites);

@@ -40,13 +40,13 @@ static void check_round_trip(const char *name, const char *zxid)
     CU_ASSERT_STRING_EQUAL(ran.err, "");
     contains(ran.out, apr_pstrcat(zk_test_pool(), "at zxid 0x", zxid, NULL));
     CU_ASSERT_FALSE(zk_test_exists(zk_test_path("backup.gz.tmp")));
-    CU_ASSERT_EQUAL(run_tool("", "restore", backup, again, "--dry-run", NULL).code, ZK_TOOL_OK);
+    CU_ASSERT_EQUAL(run_tool("", "recover", backup, "--to", again, "--dry-run", NULL).code, ZK_TOOL_OK);
     CU_ASSERT_FALSE(zk_test_exists(again));
-    CU_ASSERT_EQUAL(run_tool("", "restore-backup", "--keep-sessions", backup, again, NULL).code, ZK_TOOL_OK);
+    CU_ASSERT_EQUAL(run_tool("", "recover", "--keep-sessions", "--to", again, backup, NULL).code, ZK_TOOL_OK);
     epoch = zk_test_read_text(join(again, "version-2/currentEpoch"));
     CU_ASSERT_STRING_EQUAL(zk_test_read_text(join(again, "version-2/acceptedEpoch")), epoch);
     CU_ASSERT_TRUE(strtoll(epoch, NULL, 10) > 0);
-    file = apr_psprintf(zk_test_pool(), "%s/version-2/snapshot.%" APR_UINT64_T_HEX_FMT ".gz", again,
+    file = apr_psprintf(zk_test_pool(), "%s/version-2/snapshot.%" APR_UINT64_T_HEX_FMT, again,
                         (uint64_t)strtoll(epoch, NULL, 10) << 32);
     CU_ASSERT_STRING_EQUAL(content(file), content(backup));
 }
@@ -80,9 +80,10 @@ static void a_damaged_backup_restores_nothing(void)
 
     CU_ASSERT_EQUAL(run_tool("", "backup", backup, dir, NULL).code, ZK_TOOL_OK);
     flip(backup, 100, 1);
-    ran = run_tool("", "restore", backup, zk_test_path("again"), NULL);
+    ran = run_tool("", "recover", "--to", zk_test_path("again"), backup, NULL);
     CU_ASSERT_EQUAL(ran.code, ZK_TOOL_FAILED);
-    contains(ran.err, "backup.gz");
+    contains(ran.out, "backup.gz\n  unusable: ");
+    CU_ASSERT_EQUAL(run_tool("", "ls", "/", backup, NULL).code, ZK_TOOL_FAILED);
     CU_ASSERT_FALSE(zk_test_exists(zk_test_path("again")));
 }
 
@@ -96,19 +97,54 @@ static void nothing_is_overwritten(void)
     CU_ASSERT_EQUAL(ran.code, ZK_TOOL_FAILED);
     contains(ran.err, "exists, and is not overwritten; the new file comes first");
     CU_ASSERT_EQUAL(run_tool("", "backup", "-", dir, NULL).code, ZK_TOOL_INVALID);
-    ran = run_tool("", "restore", backup, dir, NULL);
-    CU_ASSERT_EQUAL(ran.code, ZK_TOOL_FAILED);
+    ran = run_tool("", "recover", "--to", dir, backup, NULL);
+    CU_ASSERT_EQUAL(ran.code, ZK_TOOL_INVALID);
     contains(ran.err, "has data of a server");
-    ran = run_tool("", "restore", dir, backup, NULL);
+    contains(run_tool("", "recover", "--to", join(dir, "version-2"), backup, NULL).err, "has data of a server");
+    ran = run_tool("", "restore-damaged", dir, backup, NULL);
     CU_ASSERT_EQUAL(ran.code, ZK_TOOL_INVALID);
     contains(ran.err, "restore it with: zktool recover --to DIR ");
-    contains(run_tool("", "restore-backup", dir, backup, NULL).err, "the backup comes first");
-    contains(run_tool("", "restore-backup", dir, dir, NULL).err, "'zktool recover'");
     CU_ASSERT_EQUAL(run_tool("", "restore-damaged", backup, zk_test_path("new"), NULL).code, ZK_TOOL_INVALID);
     CU_ASSERT_FALSE(zk_test_exists(zk_test_path("new")));
-    ran = run_tool("", "restore", backup, NULL);
-    CU_ASSERT_EQUAL(ran.code, ZK_TOOL_INVALID);
-    contains(ran.err, "restore it with: zktool recover --to DIR ");
+}
+
+static void only_a_single_backup_is_restored_into_a_used_directory(void)
+{
+    const char *dir = join(zk_untar_golden("paddock-0.1.0/standalone"), "data");
+    const char *old = join(dir, "old"), *damaged = zk_test_path("damaged.gz");
+
+    run_tool("", "backup", backup, dir, NULL);
+    run_tool("", "backup", damaged, dir, NULL);
+    flip(damaged, 100, 1);
+    apr_file_rename(join(dir, "version-2"), old, zk_test_pool());
+    CU_ASSERT_EQUAL(run_tool("", "recover", "--to", dir, damaged, NULL).code, ZK_TOOL_FAILED);
+    CU_ASSERT_EQUAL(run_tool("", "recover", "--to", dir, old, NULL).code, ZK_TOOL_INVALID);
+    CU_ASSERT_EQUAL(run_tool("", "recover", "--to", dir, "--ids", "1", backup, NULL).code, ZK_TOOL_INVALID);
+    CU_ASSERT_EQUAL(run_tool("", "recover", "--to", dir, "--dry-run", backup, NULL).code, ZK_TOOL_OK);
+    CU_ASSERT_FALSE(zk_test_exists(join(dir, "version-2")));
+    CU_ASSERT_EQUAL(run_tool("", "recover", "--to", dir, backup, NULL).code, ZK_TOOL_OK);
+    CU_ASSERT_EQUAL(run_tool("", "check", dir, NULL).code, ZK_TOOL_OK);
+    CU_ASSERT_TRUE(zk_test_exists(join(old, "log.4f")));
+}
+
+static void a_backup_is_read_like_its_data_directory(void)
+{
+    static const char *const commands[] = {"get", "ls", "export"};
+    const char *dir = join(zk_untar_golden("paddock-0.1.0/standalone"), "data");
+    const char *renamed = zk_test_path("monday");
+
+    run_tool("", "backup", backup, dir, NULL);
+    apr_file_rename(backup, renamed, zk_test_pool());
+    for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {
+        ran_t ran = run_tool("", commands[i], "/app", renamed, NULL);
+
+        CU_ASSERT_EQUAL(ran.code, ZK_TOOL_OK);
+        CU_ASSERT_STRING_EQUAL(ran.out, run_tool("", commands[i], "/app", dir, NULL).out);
+    }
+    CU_ASSERT_EQUAL(run_tool("", "ls", "--at", "0x38", "/", renamed, NULL).code, ZK_TOOL_FAILED);
+    contains(run_tool("", "ls", "--at", "-1h", "/", renamed, NULL).err, "only the state at zxid 0x5c");
+    contains(run_tool("", "ls", "/", dir, renamed, NULL).err, "must be the only source");
+    contains(run_tool("", "recover", "--at", "0x38", dir, renamed, NULL).out, "at zxid 0x38");
 }
 
 static void wrong_arguments_are_refused(void)
@@ -125,6 +161,8 @@ static const zk_test_t tests[] = {
     {"a damaged log gives no backup", a_damaged_log_gives_no_backup},
     {"a damaged backup restores nothing", a_damaged_backup_restores_nothing},
     {"nothing is overwritten", nothing_is_overwritten},
+    {"only a single backup is restored into a used directory", only_a_single_backup_is_restored_into_a_used_directory},
+    {"a backup is read like its data directory", a_backup_is_read_like_its_data_directory},
     {"wrong arguments are refused", wrong_arguments_are_refused},
     {NULL, NULL}};
 

@@ -220,7 +220,7 @@ static void a_restored_backup_has_no_logs_yet(void)
     const char *again = zk_test_path("again");
 
     CU_ASSERT_EQUAL(run_tool("", "backup", backup, data_dir(), NULL).code, ZK_TOOL_OK);
-    CU_ASSERT_EQUAL(run_tool("", "restore", backup, again, NULL).code, ZK_TOOL_OK);
+    CU_ASSERT_EQUAL(run_tool("", "recover", "--to", again, backup, NULL).code, ZK_TOOL_OK);
     contains(run_tool("", "history", "/app", again, NULL).err,
              "there are no logs yet, only a snapshot");
 }

@@ -30,7 +30,7 @@ static const char *put_aside(void)
 static void files_that_load_are_restored(void)
 {
     const char *dir = put_aside();
-    ran_t ran = run_tool("", "restore", "--dry-run", dir, NULL);
+    ran_t ran = run_tool("", "restore-damaged", "--dry-run", dir, NULL);
 
     CU_ASSERT_EQUAL(ran.code, ZK_TOOL_OK);
     contains(ran.out, "12 files were put aside, and they load: snapshot of zxid 0x4d and 15 "
@@ -40,7 +40,7 @@ static void files_that_load_are_restored(void)
     ran = run_tool("", "restore-damaged", dir, NULL);
     CU_ASSERT_EQUAL(ran.code, ZK_TOOL_OK);
     contains(run_tool("", "check", dir, NULL).out, "up to zxid 0x5c\n");
-    contains(run_tool("", "restore", dir, NULL).out, "9 files were put aside");
+    contains(run_tool("", "restore-damaged", dir, NULL).out, "9 files were put aside");
 }
 
 static void damaged_files_are_not_restored(void)
@@ -49,7 +49,7 @@ static void damaged_files_are_not_restored(void)
     ran_t ran;
 
     flip(join(dir, "log-4f.damaged"), 200, 1);
-    ran = run_tool("", "restore", dir, NULL);
+    ran = run_tool("", "restore-damaged", dir, NULL);
     CU_ASSERT_EQUAL(ran.code, ZK_TOOL_FAILED);
     contains(ran.out, "they do not load: log file");
     CU_ASSERT_TRUE(zk_test_exists(join(dir, "log-4f.damaged")));
@@ -57,11 +57,11 @@ static void damaged_files_are_not_restored(void)
 
 static void wrong_arguments_are_refused(void)
 {
-    CU_ASSERT_EQUAL(run_tool("", "restore", NULL).code, ZK_TOOL_INVALID);
-    CU_ASSERT_EQUAL(run_tool("", "restore", "--all", "x", NULL).code, ZK_TOOL_INVALID);
-    CU_ASSERT_EQUAL(run_tool("", "restore", zk_test_path("none"), NULL).code, ZK_TOOL_FAILED);
-    contains(run_tool("", "restore", zk_test_path("none"), NULL).err, "none' does not exist");
-    contains(run_tool("", "restore", zk_test_dir(), NULL).err, "version-2");
+    CU_ASSERT_EQUAL(run_tool("", "restore-damaged", NULL).code, ZK_TOOL_INVALID);
+    CU_ASSERT_EQUAL(run_tool("", "restore-damaged", "--all", "x", NULL).code, ZK_TOOL_INVALID);
+    CU_ASSERT_EQUAL(run_tool("", "restore-damaged", zk_test_path("none"), NULL).code, ZK_TOOL_FAILED);
+    contains(run_tool("", "restore-damaged", zk_test_path("none"), NULL).err, "none' does not exist");
+    contains(run_tool("", "restore-damaged", zk_test_dir(), NULL).err, "version-2");
 }
 
 static const zk_test_t tests[] = {

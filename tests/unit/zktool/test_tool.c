@@ -17,7 +17,7 @@ static void help_names_every_subcommand(void)
 
 static void help_explains_a_subcommand_or_a_group(void)
 {
-    contains(run_tool("", "help", "restore-at", NULL).out, "usage: zktool restore-at --at TIME --to DIR");
+    contains(run_tool("", "help", "restore-subtree", NULL).out, "usage: zktool restore-subtree --path PATH");
     contains(run_tool("", "certs", "-h", NULL).out, "usage: zktool certs check CONFIG");
     contains(run_tool("", "-h", NULL).out, "restore-subtree");
     CU_ASSERT_EQUAL(run_tool("", "nosuch", "--help", NULL).code, ZK_TOOL_INVALID);

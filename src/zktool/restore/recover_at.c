@@ -1,23 +1,23 @@
-/* restore_at.c -- zktool restore-at: makes the data directory of a new server, or those
+/* recover_at.c -- zktool recover --at: makes the data directory of a new server, or those
  * of a whole new ensemble, from the state at a moment.
  *
  * The restored state begins a new epoch, above all that the old servers have seen: no zxid is given
  * to two transactions, and clients that saw later ones may connect.  Counters of sequential names
  * are those of that moment.  Sessions expire (expire_sessions.h).  The list of servers in
  * /zookeeper/config is not restored: a new ensemble has its own. */
-#include "zktool/tool.h"
+#include "zktool/restore/recover_at.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 #include <apr_strings.h>
 
 #include "base/plat.h"
-#include "zktool/configured.h"
 #include "zktool/history/archive_files.h"
 #include "zktool/history/at.h"
+#include "zktool/history/history_files.h"
 #include "zktool/history/history_progress.h"
 #include "zktool/restore/candidate.h"
-#include "zktool/restore/expire_sessions.h"
 #include "zktool/restore/lineage.h"
 #include "zktool/text.h"
 
@@ -75,7 +75,7 @@ static void examine_source(restore_job_t *job, restore_source_t *source)
     apr_pool_destroy(scratch);
 }
 
-/* Each subdirectory of an archive is a source of its own; the other arguments together form one. */
+/* Each backup and each subdirectory of an archive is a source of its own; the other arguments together form one. */
 static apr_array_header_t *open_sources(restore_job_t *job, const zk_arguments_t *arguments)
 {
     apr_pool_t *pool = job->tool->pool;
@@ -84,10 +84,11 @@ static apr_array_header_t *open_sources(restore_job_t *job, const zk_arguments_t
     job->parts = apr_array_make(pool, 4, sizeof(const char *));
     for (int i = 0; i < arguments->count; i++) {
         const apr_array_header_t *folders = zk_tool_list_archive(arguments->words[i], pool);
+        bool is_part = folders->nelts == 1 && !zk_tool_is_backup(arguments->words[i], pool);
 
-        if (folders->nelts == 1)
+        if (is_part)
             APR_ARRAY_PUSH(job->parts, const char *) = arguments->words[i];
-        for (int k = 0; folders->nelts > 1 && k < folders->nelts; k++)
+        for (int k = 0; !is_part && k < folders->nelts; k++)
             open_source(job, apr_array_push(sources), &APR_ARRAY_IDX(folders, k, const char *), 1);
     }
     if (job->parts->nelts > 0 || sources->nelts == 0)
@@ -129,7 +130,7 @@ static restore_source_t *choose_source(restore_job_t *job, restore_source_t *lis
     for (restore_source_t *source = list; source < list + count; source++)
         if (source != best && !source->data.is_usable &&
             (job->wants_newest || !best->reaches || source->data.history == NULL))
-            fprintf(job->tool->err, "restore: warning: skipping '%s': %s\n", source->data.name,
+            fprintf(job->tool->err, "recover: warning: skipping '%s': %s\n", source->data.name,
                     source->data.problem.text);
     if (alternatives <= 1)
         return best;
@@ -168,13 +169,13 @@ static void check_neighbors(restore_job_t *job, const restore_source_t *named)
 
         open_source(job, &other, &APR_ARRAY_IDX(folders, i, const char *), 1); /* its epoch always counts */
         if (other.status != APR_SUCCESS)
-            fprintf(job->tool->err, "restore: warning: a part of the archive was not compared: %s\n",
+            fprintf(job->tool->err, "recover: warning: a part of the archive was not compared: %s\n",
                     other.data.problem.text);
         if (named->continues || job->moment.is_zxid)
             continue;
         examine_source(job, &other);
         if (other.data.is_usable && !zk_lineage_contains(&named->data, &other.data, pool))
-            fprintf(job->tool->err, "restore: warning: '%s' has %s, up to %s; pass the whole archive to compare\n",
+            fprintf(job->tool->err, "recover: warning: '%s' has %s, up to %s; pass the whole archive to compare\n",
                     other.data.name,
                     zk_lineage_contains(&other.data, &named->data, pool) ? "later changes" : "a different history",
                     zk_dated_zxid_text(other.data.last, pool));
@@ -199,7 +200,7 @@ static apr_status_t check_reach(const restore_job_t *job, const restore_source_t
     else
         fprintf(job->tool->out, "using %s\n", data->history->folders);
     if (!source->continues && !job->moment.is_zxid && zk_candidate_missing_logs(data) != NULL)
-        fprintf(job->tool->err, "restore: warning: %s\n", zk_candidate_missing_logs(data));
+        fprintf(job->tool->err, "recover: warning: %s\n", zk_candidate_missing_logs(data));
     return APR_SUCCESS;
 }
 
@@ -228,7 +229,13 @@ static apr_status_t restore_at(restore_job_t *job, const zk_arguments_t *argumen
     rv = check_reach(job, source, note);
     if (rv == APR_SUCCESS && sources->nelts > 1)
         zk_candidate_print_restore(job->tool->out, &source->data);
-    return rv != APR_SUCCESS ? rv : zk_candidate_restore(&source->data, past, dirs, job->known_epoch, note);
+    if (rv != APR_SUCCESS)
+        return rv;
+    if (dirs->to != NULL)
+        return zk_candidate_restore(&source->data, past, dirs, job->known_epoch, note);
+    fprintf(job->tool->out, "%" PRId64 " znodes at %s\n", source->data.znodes,
+            zk_dated_zxid_text(source->data.last, job->tool->pool));
+    return APR_SUCCESS;
 }
 
 static const char *fix_time(const restore_job_t *job)
@@ -241,30 +248,14 @@ static const char *fix_time(const restore_job_t *job)
     return apr_psprintf(job->tool->pool, "%013" APR_INT64_T_FMT, (apr_int64_t)job->moment.time_ms);
 }
 
-int zk_tool_restore_at(zk_tool_t *tool, const zk_arguments_t *arguments)
+apr_status_t zk_tool_recover_at(zk_tool_t *tool, const zk_arguments_t *arguments, zk_new_dirs_t *dirs, zk_note_t *note)
 {
     restore_job_t job = {.tool = tool, .at = zk_arguments_value(arguments, "--at")};
-    zk_note_t note = {""};
-    zk_new_dirs_t dirs;
-    int code = zk_new_dirs_parse(&dirs, tool, arguments);
-    apr_status_t rv;
+    apr_status_t rv = zk_tool_read_moment(&job.moment, "--at", job.at, note);
 
-    if (code != ZK_TOOL_OK)
-        return code;
-    job.wants_newest = strcmp(job.at, "now") == 0;
-    dirs.dry_run = zk_arguments_has(arguments, "--dry-run");
-    dirs.expires_sessions = zk_expire_sessions_is_wanted(arguments);
-    rv = zk_tool_read_moment(&job.moment, "--at", job.at, &note);
-    if (rv == APR_SUCCESS)
-        rv = zk_tool_check_distinct_configs(arguments->words, arguments->count, tool->pool, &note);
-    if (rv == APR_SUCCESS)
-        rv = zk_new_dirs_take(&dirs, &note);
     if (rv != APR_SUCCESS)
-        return zk_tool_fail(tool, "restore", rv, &note);
+        return rv;
+    job.wants_newest = strcmp(job.at, "now") == 0;
     job.fixed_at = fix_time(&job);
-    rv = restore_at(&job, arguments, &dirs, &note);
-    if (rv == APR_SUCCESS)
-        return ZK_TOOL_OK;
-    zk_new_dirs_remove(&dirs);
-    return zk_tool_fail(tool, "restore", rv, &note);
+    return restore_at(&job, arguments, dirs, note);
 }
