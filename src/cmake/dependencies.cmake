@@ -101,6 +101,22 @@ endif()
 target_include_directories(zk_jansson SYSTEM INTERFACE ${JANSSON_INCLUDE_DIR})
 target_link_libraries(zk_jansson INTERFACE ${JANSSON_LIBRARY})
 
+# PCRE2 matches the rules that map Kerberos principals to names.  On Windows, all libraries are static.
+if(KERBEROS_FOUND OR WIN32)
+  find_path(PCRE2_INCLUDE_DIR pcre2.h)
+  find_library(PCRE2_LIBRARY NAMES pcre2-8 pcre2-8-static)
+  if(NOT PCRE2_INCLUDE_DIR OR NOT PCRE2_LIBRARY)
+    message(FATAL_ERROR "Kerberos needs PCRE2, which was not found.  Install it with unix/setup.sh, or name its "
+      "directory with -DCMAKE_PREFIX_PATH=DIRECTORY")
+  endif()
+  add_library(zk_pcre2 INTERFACE)
+  target_include_directories(zk_pcre2 SYSTEM INTERFACE ${PCRE2_INCLUDE_DIR})
+  target_link_libraries(zk_pcre2 INTERFACE ${PCRE2_LIBRARY})
+  if(WIN32)
+    target_compile_definitions(zk_pcre2 INTERFACE PCRE2_STATIC)
+  endif()
+endif()
+
 # llhttp, an HTTP parser.  Debian 12 has it as source, which serves for Windows too and which unix/setup-debian.sh
 # unpacks below /usr/local; other systems have a library.  LLHTTP_SOURCE_DIR may name the folder of api.c, http.c and
 # llhttp.c, LLHTTP_INCLUDE_DIR that of llhttp.h.

@@ -74,7 +74,8 @@ static int take_group(const char **at, const zk_pattern_t *from, apr_pool_t *poo
     return group;
 }
 
-/* The replacement of RULE, with the groups that MATCH (NULL: none) found in TEXT; NULL: a '$' in it names no group. */
+/* The replacement of RULE, with the groups that MATCH (NULL: none) found in TEXT; NULL: a '$' in it names no usable
+ * group. */
 static const char *replacement(const rule_t *rule, const char *text,
                                const zk_pattern_match_t *match, apr_pool_t *pool)
 {
@@ -92,7 +93,7 @@ static const char *replacement(const rule_t *rule, const char *text,
         }
         at++;
         group = take_group(&at, rule->from, pool);
-        if (group < 0)
+        if (group < 0 || group >= zk_pattern_groups(rule->from) || !zk_pattern_group_is_reliable(rule->from, group))
             return NULL;
         if (match == NULL || match->start[group] < 0)
             continue;
@@ -115,9 +116,9 @@ static apr_status_t parse_replacement(rule_t *rule, const char **at, apr_pool_t 
         return zk_note(note, ZK_E_CONFIG, "s/FROM/TO/ is expected");
     rule->replaces_all = **at == 'g';
     *at += rule->replaces_all;
-    rv = zk_pattern_compile(&rule->from, expression, pool, note);
+    rv = zk_pattern_compile(&rule->from, expression, false, pool, note);
     if (rv == APR_SUCCESS && replacement(rule, "", NULL, pool) == NULL)
-        return zk_note(note, ZK_E_CONFIG, "a '$' in '%s' is neither $N nor ${NAME} of a group",
+        return zk_note(note, ZK_E_CONFIG, "a '$' in '%s' names no group, or " ZK_PATTERN_UNRELIABLE,
                        rule->to);
     return rv;
 }
@@ -142,7 +143,7 @@ static apr_status_t parse_rule(rule_t *rule, const char **at, apr_pool_t *pool, 
         ++*at;
         expression = take_until(at, ')', pool);
         rv = expression == NULL ? zk_note(note, ZK_E_CONFIG, "a ')' is missing")
-                                : zk_pattern_compile(&rule->match, expression, pool, note);
+                                : zk_pattern_compile(&rule->match, expression, true, pool, note);
     }
     if (rv != APR_SUCCESS || strncmp(*at, "s/", 2) != 0)
         return rv;
@@ -239,10 +240,11 @@ static apr_status_t replace(const rule_t *rule, const char **text, apr_pool_t *p
     return rv == ZK_E_NOT_FOUND ? APR_SUCCESS : rv;
 }
 
-/* The *SHORT_NAME that RULE gives NAME.  ZK_E_NOT_FOUND: it does not apply; ZK_E_TOO_LARGE: that is not known. */
+/* The *SHORT_NAME that RULE gives NAME.  ZK_E_NOT_FOUND: it does not apply; other errors: that is not known. */
 static apr_status_t apply(const zk_sasl_rules_t *rules, const rule_t *rule, const name_t *name,
                           const char **short_name, apr_pool_t *pool)
 {
+    zk_pattern_match_t match;
     apr_status_t rv = APR_SUCCESS;
 
     *short_name = name->parts[1];
@@ -252,7 +254,7 @@ static apr_status_t apply(const zk_sasl_rules_t *rules, const rule_t *rule, cons
         return ZK_E_NOT_FOUND;
     *short_name = format_name(rule->format, name, pool);
     if (rule->match != NULL)
-        rv = zk_pattern_match_whole(rule->match, *short_name);
+        rv = zk_pattern_find(rule->match, *short_name, 0, &match);
     return rv == APR_SUCCESS && rule->from != NULL ? replace(rule, short_name, pool) : rv;
 }
 
@@ -276,6 +278,11 @@ apr_status_t zk_sasl_rules_apply(const zk_sasl_rules_t *rules, const char **iden
         return zk_note(note, ZK_E_NOT_FOUND,
                        "the auth_to_local rule %s takes too many steps for %s: simplify it",
                        rule->text, principal);
+    if (rv == ZK_E_UNSUPPORTED)
+        return zk_note(note, ZK_E_NOT_FOUND,
+                       "the auth_to_local rule %s cannot be applied: the principal is not UTF-8, or has a line end, "
+                       "U+017F or U+212A",
+                       rule->text);
     if (rv != APR_SUCCESS)
         return zk_note(
             note, ZK_E_NOT_FOUND,

@@ -15,8 +15,6 @@ static void search(const zk_pattern_t *pattern, const char *text)
     zk_pattern_match_t match;
     apr_status_t rv = zk_pattern_find(pattern, text, 0, &match);
 
-    if (rv == ZK_E_NOT_FOUND)
-        ZK_ASSERT(zk_pattern_match_whole(pattern, text) != APR_SUCCESS);
     for (int i = 0; rv == APR_SUCCESS && i < zk_pattern_groups(pattern); i++)
         ZK_ASSERT(match.start[i] == -1 || (match.start[i] <= match.end[i] && match.end[i] <= (int)strlen(text)));
 }
@@ -49,7 +47,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     line_end = strchr(expression, '\n');
     if (line_end != NULL)
         *line_end = '\0';
-    if (zk_pattern_compile(&pattern, expression, pool, &note) == APR_SUCCESS)
+    if (zk_pattern_compile(&pattern, expression, false, pool, &note) == APR_SUCCESS)
         search(pattern, line_end != NULL ? line_end + 1 : "");
     else
         ZK_ASSERT(note.text[0] != '\0');

@@ -8,7 +8,8 @@ from harness import options
 CODE = re.compile(r'```.*?```|`[^`]*`', re.S)
 # What the terms of a source package demand, beyond its heading.
 DEMANDED = {'apr': 'This product includes software developed at', 'openssl': 'TERMS AND CONDITIONS FOR USE',
-            'libdeflate': 'Eric Biggers', 'jansson': 'Petri Lehtinen', 'glibc': 'GNU LESSER GENERAL PUBLIC LICENSE'}
+            'libdeflate': 'Eric Biggers', 'jansson': 'Petri Lehtinen', 'pcre2': 'University of Cambridge',
+            'glibc': 'GNU LESSER GENERAL PUBLIC LICENSE'}
 
 
 def assert_manual(folder):

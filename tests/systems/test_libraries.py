@@ -64,3 +64,12 @@ def test_the_programs_of_a_build_seek_no_library_in_the_current_directory(build)
     for name in ('zkserver', 'zkcli', 'zktool'):
         for path in re.findall(r'R(?:UN)?PATH.*\[(.*)\]', run('readelf', '-d', build.bin + '/' + name).stdout):
             assert '' not in path.split(':'), name
+
+
+@pytest.mark.needs('readelf', 'nm')
+def test_the_client_library_needs_no_library_of_the_programs(build):
+    texts = [run('readelf', '-d', f'{build.lib}/{name}.so').stdout for name in ('libpaddock', 'libpaddock_st')]
+    texts += [run('nm', '-u', build.lib + '/libpaddock.a').stdout]
+    texts += [path.read_text() for path in Path(build.folder).glob('*.pc')]
+    assert all('crypto' in text.lower() for text in texts)
+    assert re.findall(r'jansson|\bjson_|pcre2|llhttp|libedit', ' '.join(texts)) == []

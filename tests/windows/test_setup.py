@@ -161,7 +161,7 @@ def test_the_archive_runs_where_it_is_unpacked(unpacked):
 def test_the_archive_has_the_manual_and_the_notices(installers, folder):
     with zipfile.ZipFile(installers.archive) as archive:
         archive.extractall(folder)
-    assert_complete(Path(folder, installers.archive.stem), 'apr', 'openssl', 'zlib', 'libdeflate', 'jansson',
+    assert_complete(Path(folder, installers.archive.stem), 'apr', 'openssl', 'zlib', 'libdeflate', 'jansson', 'pcre2',
                     'mingw-w64', 'gcc-mingw-w64')
 
 

@@ -14,8 +14,11 @@ const char *__lsan_default_suppressions(void)
 int main(int argc, const char *const *argv)
 {
     static const zk_test_suite_t *const suites[] = {
-        &suite_jaas,  &suite_credentials, &suite_acceptor, &suite_pattern,
-        &suite_rules, &suite_initiator,   &suite_scram,    NULL};
+        &suite_jaas, &suite_credentials, &suite_acceptor, &suite_rules, &suite_initiator, &suite_scram,
+#ifndef ZK_TEST_WITHOUT_KERBEROS
+        &suite_pattern,
+#endif
+        NULL};
 
     return zk_test_run(argc, argv, suites);
 }

@@ -15,7 +15,7 @@ static const char *find(const char *expression, const char *text)
     const char *groups = "";
     zk_note_t note;
 
-    if (zk_pattern_compile(&pattern, expression, zk_test_pool(), &note) != APR_SUCCESS)
+    if (zk_pattern_compile(&pattern, expression, false, zk_test_pool(), &note) != APR_SUCCESS)
         return "refused";
     if (zk_pattern_find(pattern, text, 0, &match) != APR_SUCCESS)
         return "";
@@ -45,6 +45,10 @@ static void matches_are_those_of_java(void)
         {"\\b(.)\\1\\B", "abb ccd", "[cc][c]"},
         {"^j.rg$", "j\xc3\xb6rg", "[j\xc3\xb6rg]"},
         {"\xc3\xb6+", "j\xc3\xb6\xc3\xb6r", "[\xc3\xb6\xc3\xb6]"},
+        {"(?<=^|a{1,2}-?)(b)", "cb a-b", "[b][b]"},
+        {"(?<!a-?)b.", "a-b1 ab2 b3", "[b3]"},
+        {"(?i)\xc3\xb6", "\xc3\x96", ""},
+        {"\\br", "j\xc3\xb6r", ""},
         {"[[:digit:]]+", "d12", "[12]"}, /* POSIX's form, which Java does not have */
     };
 
@@ -59,30 +63,34 @@ static void what_is_wrong_or_not_known_is_refused(void)
 {
     static const char *const cases[] = {"(",      ")",    "[a",     "[b-a]",      "*",   "a**",
                                         "a{",     "a{}",  "a{2,1}", "\\",         "\\G", "\\xg1",
-                                        "\\p{L}", "(?x)", "(?<a",   "[\xc3\xb6]", "[a-"};
+                                        "\\p{L}", "(?x)", "(?<a",   "[\xc3\xb6]", "[a-",
+                                        "(*F)", "(?U)", "a\\Kb", "a{,2}", "(?i)(a)\\1", "(?<=a*)", "(a|){2}",
+                                        "[a&&&]", "[a&&[b]&]"};
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
         CU_ASSERT_STRING_EQUAL(find(cases[i], ""), "refused");
 }
 
-static void a_search_beyond_the_limits_is_undecided(void)
+static void a_search_that_may_end_differently_in_java_is_undecided(void)
 {
+    static const char *const texts[] = {"\xc5\xbf", "\xe2\x84\xaa", "a\r", "a\xe2\x80\xa8", "\xff"};
     char *text = memset(apr_pcalloc(zk_test_pool(), 1001), 'a', 1000);
     const zk_pattern_t *pattern;
+    zk_pattern_match_t match;
     zk_note_t note;
 
-    CU_ASSERT_EQUAL_FATAL(zk_pattern_compile(&pattern, "(a|b)*", zk_test_pool(), &note),
-                          APR_SUCCESS);
-    CU_ASSERT_EQUAL(zk_pattern_match_whole(pattern, text), ZK_E_TOO_LARGE);
-    CU_ASSERT_EQUAL_FATAL(zk_pattern_compile(&pattern, "[ab]*", zk_test_pool(), &note),
-                          APR_SUCCESS);
-    CU_ASSERT_EQUAL(zk_pattern_match_whole(pattern, text), APR_SUCCESS);
+    CU_ASSERT_EQUAL_FATAL(zk_pattern_compile(&pattern, "a*a*b", false, zk_test_pool(), &note), APR_SUCCESS);
+    CU_ASSERT_EQUAL(zk_pattern_find(pattern, text, 0, &match), ZK_E_TOO_LARGE);
+    CU_ASSERT_EQUAL_FATAL(zk_pattern_compile(&pattern, "(?i)[a-z]*", true, zk_test_pool(), &note), APR_SUCCESS);
+    CU_ASSERT_EQUAL(zk_pattern_find(pattern, text, 0, &match), APR_SUCCESS);
+    for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++)
+        CU_ASSERT_EQUAL(zk_pattern_find(pattern, texts[i], 0, &match), ZK_E_UNSUPPORTED);
 }
 
 static const zk_test_t tests[] = {
     {"matches are those of Java", matches_are_those_of_java},
     {"what is wrong or not known is refused", what_is_wrong_or_not_known_is_refused},
-    {"a search beyond the limits is undecided", a_search_beyond_the_limits_is_undecided},
+    {"a search that may end differently in Java is undecided", a_search_that_may_end_differently_in_java_is_undecided},
     {NULL, NULL},
 };
 

@@ -54,6 +54,8 @@ static void rules_give_what_java_gives(void)
         {"RULE:[1:$1](\\w+\\d{2})s/\\d+?/n/", "web17@R", "webn7"},
         {"RULE:[1:$1]s/a|ab/x/", "abc@R", "xbc"},
         {"RULE:[1:$1]s/(?i)(?<who>[a-z&&[^x]]+)X.*/${who}/", "ABxcd@R", "AB"},
+        {"RULE:[1:$1]s/(?<=ab?)./x/g", "abbb@R", "axxb"},
+        {"RULE:[1:$1]s/^([^-]+)(?:-(.+))?$/$2$1/", "a-b@R", "ba"},
         {"RULE:[3:$3] RULE:[1:$1]", "alice@R", "alice"},
         /* undecided, which must not lead on to the next rule */
         {"RULE:[1:$1](.*.*.*.*.*.*.*.*x) RULE:[1:y]", "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa@R",
@@ -121,6 +123,9 @@ static void rules_that_java_reads_otherwise_are_refused(void)
                                         "RULE:[1:$1]s/a/b/L",
                                         "RULE:[1:$1](\\p{IsGreek})",
                                         "RULE:[1:$1]s/a/${b}/",
+                                        "RULE:[1:$1]s/a/$1/",
+                                        "RULE:[1:$1]s/(?:(a)b)+/$1/",
+                                        "RULE:[1:$1]s/(?=(a))b|a/$1/",
                                         "RULE:[1:$1]([a)",
                                         "RULE:[1:$1](?i)",
                                         "default"};
