@@ -16,7 +16,7 @@ if exist "%DEST%\uninstall.exe" goto installer
 call win\build.cmd stage
 if errorlevel 1 goto end
 rem A backslash before the closing quote, as in "E:\", would escape it.
-build\bin\zksetup.exe place build\stage installer\win\released-files.txt "%DEST%\."
+build\bin\zksetup.exe place build\stage "%DEST%\."
 if not "%ERRORLEVEL%"=="0" goto denied
 if not exist "%DEST%\conf\zoo.cfg" build\bin\zksetup.exe configure "%DEST%\." 2181 data
 if not "%ERRORLEVEL%"=="0" goto denied

@@ -127,7 +127,6 @@ FunctionEnd
 
 ; Set $INSTDIR if no folder is named.  The setup takes the first of its own installations, or else the package's.
 Function ChooseFolder
-  Call ListReleasedPackage
   ${If} $INSTDIR != "${NO_FOLDER}"
     Return
   ${EndIf}
@@ -416,7 +415,6 @@ Function PlaceFiles
   SetOutPath "$PLUGINSDIR\stage"
   File /r "${STAGE}\*.*"
   SetOutPath "$PLUGINSDIR"
-  File "released-files.txt"
   !insertmacro Run '"$PLUGINSDIR\stage\bin\zkserver.exe" protect --home "$INSTDIR\."'
   ${If} $0 != 0
     ${TrimNewLines} $1 $1
@@ -426,7 +424,7 @@ Function PlaceFiles
     Push $1
     Call Tell
   ${EndIf}
-  !insertmacro Step 'place "$PLUGINSDIR\stage" "$PLUGINSDIR\released-files.txt" "$INSTDIR"'
+  !insertmacro Step 'place "$PLUGINSDIR\stage" "$INSTDIR"'
   ${If} $0 <> 0
     StrCpy $0 "Files cannot be written to $INSTDIR: $1"
     Call GiveUp
@@ -473,9 +471,6 @@ Function Register
   ReadRegDWORD $WasPackaged HKLM "${LIST}\$Number" "Package"
   ${If} $Msi = 1
     WriteRegDWORD HKLM "${LIST}\$Number" "Package" 1
-    Call EnterPackaged
-  ${Else}
-    Call HideReleasedPackage
   ${EndIf}
   Call NameFirst
   StrCpy $Folder $INSTDIR

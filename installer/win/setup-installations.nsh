@@ -1,15 +1,11 @@
 ; setup-installations.nsh -- keeps the list of this machine's installations, so that each one changes only what is its own.
 ;
 ;   HKLM\Software\Paddock Installations
-;       1, 2, ...     a key for each installation: InstallDir; Version, unless a setup without a list wrote its files;
-;                     InPath; Package, 1 if the MSI package has installed it
+;       1, 2, ...     a key for each installation: InstallDir; Version; InPath; Package, 1 if the MSI package has installed it
 ;       Packages      "several" if more than one has Package; paddock.wxs reads it
 ;
 ; The number gives an installation its title ("Paddock", "Paddock 2"), which names its entry in Windows' list of
 ; programs, its folder in the start menu and its rule of the firewall.
-;
-; The setups of 1e6f275 and 35c3186 know one installation, the InstallDir of ${KEY}.  Their uninstaller deletes that whole
-; key, so the list is outside of it; their package removes that folder, so it is the package's wherever there is one.
 
 !define LIST "Software\Paddock Installations"
 
@@ -64,31 +60,6 @@ Function ${UN}FindFolder
   !insertmacro TitleOf $Number
 FunctionEnd
 
-; The same; a folder that is not in the list gets the lowest free number.
-Function ${UN}ListFolder
-  Call ${UN}FindFolder
-  ${If} $Number = 0
-    ${Do}
-      IntOp $Number $Number + 1
-      ReadRegStr $R8 HKLM "${LIST}\$Number" "InstallDir"
-    ${LoopUntil} $R8 == ""
-    WriteRegStr HKLM "${LIST}\$Number" "InstallDir" "$Folder"
-    Call ${UN}FindFolder
-  ${EndIf}
-FunctionEnd
-
-; Put $Folder into the list if a setup without a list has installed there.
-Function ${UN}ListEarlier
-  Call ${UN}FindFolder
-  ${If} $Number = 0
-  ${AndIf} $Folder != ""
-  ${AndIf} ${FileExists} "$Folder\uninstall.exe"
-    Call ${UN}ListFolder
-    ReadRegDWORD $R8 HKLM "${KEY}" "InPath"
-    WriteRegDWORD HKLM "${LIST}\$Number" "InPath" $R8
-  ${EndIf}
-FunctionEnd
-
 ; Set $Packaged, and write what follows from it.
 Function ${UN}CountPackaged
   StrCpy $Packaged 0
@@ -112,7 +83,7 @@ Function ${UN}ForgetEntry
   ${EndIf}
 FunctionEnd
 
-; Bring the list up to date with what setups without one have installed and removed.
+; Remove from the list the installations whose folders were deleted by hand.
 Function ${UN}UpdateList
   !insertmacro ForEachInstallation
     !insertmacro HasDrive $R8
@@ -127,10 +98,6 @@ Function ${UN}UpdateList
       ${EndIf}
     ${EndIf}
   ${Next}
-  ReadRegStr $Folder HKLM "${PROGRAMS}\${PRODUCT}" "InstallLocation"
-  Call ${UN}ListEarlier
-  ReadRegStr $Folder HKLM "${KEY}" "InstallDir"
-  Call ${UN}ListEarlier
 FunctionEnd
 
 ; Set $Folder to the installation with the lowest number whose Package is $0, or else to the lowest of all; "" without any.
@@ -204,6 +171,19 @@ FunctionEnd
 !macroend
 !insertmacro Installations ""
 !insertmacro Installations "un."
+
+; Like FindFolder; a folder that is not in the list gets the lowest free number.
+Function ListFolder
+  Call FindFolder
+  ${If} $Number = 0
+    ${Do}
+      IntOp $Number $Number + 1
+      ReadRegStr $R8 HKLM "${LIST}\$Number" "InstallDir"
+    ${LoopUntil} $R8 == ""
+    WriteRegStr HKLM "${LIST}\$Number" "InstallDir" "$Folder"
+    Call FindFolder
+  ${EndIf}
+FunctionEnd
 
 ; Write the entry of $Folder in Windows' list of programs, with its $Title and $Version.
 Function WriteEntry

@@ -7,48 +7,10 @@
 ; remain; an uninstaller that is run without the package removes it with the last (un.RemoveProduct).
 
 !define UPGRADE_CODE "6B1D8A4E-6A0E-4B8F-9B57-0C1F6F0F3A11" ; of all packages; msi.sh reads it
-!define RELEASED_PRODUCT "{6D13D088-C938-50F8-BA27-2739012F0DB1}" ; the package of 35c3186, which keeps no list
-
-; Mark $Folder as the package's, if it is an installation.
-Function ListAsPackaged
-  Call ListEarlier
-  ${If} $Number <> 0
-    WriteRegDWORD HKLM "${LIST}\$Number" "Package" 1
-  ${EndIf}
-  Call CountPackaged
-FunctionEnd
-
-; Find the folder of the released package, if Windows has that.  It left no record but InstallDir, which a later setup
-; has overwritten with the folder of its own entry among the programs.  Sets $0 to 1 if the folder cannot be told.
-Function ListReleasedPackage
-  ReadRegStr $R1 HKLM "${PROGRAMS}\${RELEASED_PRODUCT}" "DisplayName"
-  Call CountPackaged
-  StrCpy $0 0
-  ${If} $R1 == ""
-  ${OrIf} $Packaged > 0
-    Return
-  ${EndIf}
-  ReadRegStr $Folder HKLM "${KEY}" "InstallDir"
-  StrCpy $R1 $Folder
-  Call FindFolder
-  ReadRegStr $R8 HKLM "${UNINSTALL_KEY}" "InstallLocation"
-  ${If} $R8 == $Folder
-    StrCpy $Folder "${USUAL_FOLDER}"
-  ${EndIf}
-  Call ListAsPackaged
-  ${If} $Packaged = 0
-  ${AndIf} $R1 != ""
-    StrCpy $0 1
-  ${EndIf}
-FunctionEnd
 
 ; Set $INSTDIR for a package that installs, upgrades or repairs without INSTALLDIR.
 Function ChoosePackagedFolder
-  Call ListReleasedPackage
-  ${If} $0 = 1
-    Push "It cannot be told into which folder the package has installed: name it with INSTALLDIR. Nothing was changed."
-    Call Refuse
-  ${EndIf}
+  Call CountPackaged
   StrCpy $INSTDIR "${USUAL_FOLDER}"
   ${If} $Packaged > 0
     StrCpy $0 1
@@ -61,35 +23,8 @@ Function ChoosePackagedFolder
   ${EndIf}
 FunctionEnd
 
-; Give an entry in the list of programs to the folder of the released package, whose own entry goes with its product.
-Function EnterPackaged
-  !insertmacro ForEachInstallation
-    ReadRegDWORD $R9 HKLM "${LIST}\$R7" "Package"
-    ReadRegStr $R1 HKLM "${LIST}\$R7" "Version"
-    ${If} $R9 = 1
-    ${AndIf} $R1 == ""
-      StrCpy $Folder $R8
-      Push $R6
-      Call FindFolder
-      Call ReadVersion
-      Call WriteEntry
-      Pop $R6
-    ${EndIf}
-  ${Next}
-FunctionEnd
-
-; Hide the entry of the released package if installation $Number is its folder, which has an entry of its own.
-Function HideReleasedPackage
-  ReadRegDWORD $R9 HKLM "${LIST}\$Number" "Package"
-  ReadRegStr $R1 HKLM "${PROGRAMS}\${RELEASED_PRODUCT}" "DisplayName"
-  ${If} $R9 = 1
-  ${AndIf} $R1 != ""
-    WriteRegDWORD HKLM "${PROGRAMS}\${RELEASED_PRODUCT}" "SystemComponent" 1
-  ${EndIf}
-FunctionEnd
-
-; Uninstall $INSTDIR, to the end; the exit code is in $0.  The uninstaller that is there is not run: that of a release
-; without a list would remove the entries of another installation.
+; Uninstall $INSTDIR, to the end; the exit code is in $0.  The uninstaller that is there is not run, because it may be
+; missing or of another release.
 Function RunUninstaller
   WriteUninstaller "$PLUGINSDIR\uninstall.exe"
   ClearErrors

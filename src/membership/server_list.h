@@ -62,7 +62,7 @@ void zk_server_list_release(const zk_server_list_t *list);
 /* The member with SID, or NULL. */
 const zk_member_t *zk_server_list_find(const zk_server_list_t *list, int64_t sid);
 
-/* Does a line of LIST have a secure client port?  Neither Paddock 0.1.0 nor ZooKeeper before 3.10 can parse such a
+/* Does a line of LIST have a secure client port?  ZooKeeper before 3.10 cannot parse such a
  * list. */
 bool zk_server_list_has_secure_ports(const zk_server_list_t *list);
 

@@ -18,7 +18,7 @@
 
 enum { RESPONSE_BYTES = 9 };
 
-/* The last byte of the response: the state of the target's quorum port.  Release 0.4.0 reads it as a boolean. */
+/* The last byte of the response: the state of the target's quorum port. */
 enum { PORT_UNTESTED = 0, PORT_CLOSED = 1, PORT_OPEN = 2, PORT_UNUSABLE = 3 };
 
 typedef enum peer_probe_phase { IDLE, CONNECTING, HANDSHAKE, QUORUM_PORT } peer_probe_phase_t;

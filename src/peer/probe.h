@@ -8,8 +8,8 @@
 /* Less than ZK_SURVEY_WAIT_MS, so that a timeout can still be reported. */
 enum { ZK_PEER_PROBE_MS = 4000 };
 
-/* Start a probe of SID, unless one is in progress or SID is not another listed server.  ZooKeeper and older releases
- * do not support probes: they log an error and close the connection. */
+/* Start a probe of SID, unless one is in progress or SID is not another listed server.  ZooKeeper does not support
+ * probes: it logs an error and closes the connection. */
 void zk_peers_start_probe(zk_peers_t *peers, int64_t sid);
 
 /* True if a probe of SID is in progress, and none has finished since SINCE_MS. */

@@ -1,10 +1,10 @@
 /* health_direct.c -- sends `srvr` to the client ports of members that have not reported over the links between servers.
  *
- * This covers ZooKeeper, older releases, members behind such a leader, and members without a leader.  A member's port
+ * This covers ZooKeeper, members behind a ZooKeeper leader, and members without a leader.  A member's port
  * comes from its line in the server list, or else from its announcement (membership/client_ports.h).  The last resort
  * is the caller's own port number, if no other member on that host could have it.
  *
- * Another server may listen at that address, so the responder is asked for its id.  ZooKeeper and older releases give
+ * Another server may listen at that address, so the responder is asked for its id.  ZooKeeper gives
  * it only in `conf`, which may be disabled. */
 #include "survey/health.h"
 

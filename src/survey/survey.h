@@ -31,7 +31,7 @@ typedef struct zk_survey {
 } zk_survey_t;
 
 /* Ask QUESTION, a record of kind DESC, whose answers are of kind ANSWER_DESC.  Returns what the server of the session
- * says: a zk_code_t, or ZK_SURVEY_TOO_LONG.  UNIMPLEMENTED: it is ZooKeeper or an older release, and has closed the
+ * says: a zk_code_t, or ZK_SURVEY_TOO_LONG.  UNIMPLEMENTED: it is ZooKeeper, and has closed the
  * connection.  SURVEY is empty unless the code is 0. */
 int32_t zk_survey_ask(const zk_survey_asker_t *asker, zk_survey_kind_t kind, const zk_record_desc_t *desc,
                       const void *question, const zk_record_desc_t *answer_desc, zk_survey_t *survey);

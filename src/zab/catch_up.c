@@ -13,7 +13,7 @@
  * A proposal leaves the history in memory only when it is durable, and a read that reaches the end of the log is
  * reported in order with syncs.  So such a part always reaches the history.
  *
- * ZooKeeper and earlier releases do not report their load.  They are sent the transactions at once. */
+ * ZooKeeper does not report its load.  It is sent the transactions at once. */
 #include <inttypes.h>
 
 #include "base/log.h"

@@ -20,7 +20,7 @@ typedef enum zk_handover_refusal {
     ZK_HANDOVER_OBSERVER,
     ZK_HANDOVER_NO_WEIGHT,
     ZK_HANDOVER_NOT_FOLLOWING,
-    ZK_HANDOVER_UNSUPPORTED,  /* the named server is Java's or of an earlier release, or too many others are */
+    ZK_HANDOVER_UNSUPPORTED,  /* the named server runs ZooKeeper, or too many others do */
     ZK_HANDOVER_LISTS_DIFFER, /* only an election compares the members' server lists */
     ZK_HANDOVER_NO_QUORUM     /* the voters that follow could not go on with another leader */
 } zk_handover_refusal_t;

@@ -153,8 +153,7 @@ static bool is_member(const zk_zab_t *zab, const zk_peer_t *peer)
 
 static bool is_polled(const zk_zab_t *zab, const zk_peer_t *peer)
 {
-    return is_member(zab, peer) && peer->stage == ZK_PEER_SERVED &&
-           ((peer->features & ZK_ZAB_FEATURE_PREFERENCE) != 0 || ZK_MUTATION(preference_polls_all));
+    return is_member(zab, peer) && peer->stage == ZK_PEER_SERVED && (peer->features & ZK_ZAB_FEATURE_PREFERENCE) != 0;
 }
 
 /* The learner SID, if it serves. */
@@ -179,7 +178,7 @@ static const char *candidate_obstacle(const zk_zab_t *zab, int64_t sid, const zk
     if (peer == NULL || peer->is_observer)
         return "does not follow the leader";
     if (!is_polled(zab, peer))
-        return "runs ZooKeeper or an older release";
+        return "runs ZooKeeper";
     if ((peer->preference.flags & PREFERS_OTHERS) != 0)
         return "prefers other servers in its own setting";
     if ((peer->preference.flags & IS_DRAINED) != 0)
@@ -201,7 +200,7 @@ static const char *reported_obstacle(uint32_t flags)
     if ((flags & LEFT_ON_COMMAND) != 0)
         return "handed over on an operator's command";
     if ((flags & HAS_PLAIN_LEARNER) != 0)
-        return "is followed by ZooKeeper or Paddock 0.1.0, whose clients a handover would disconnect";
+        return "is followed by ZooKeeper, whose clients a handover would disconnect";
     return (flags & WRITES_SLOWLY) != 0 ? "writes so slowly that a handover could disconnect clients" : NULL;
 }
 
@@ -224,22 +223,14 @@ static const char *ensemble_obstacle(const zk_zab_t *zab, int64_t *sid)
     return obstacle;
 }
 
-/* Older releases cannot test their connections on request, so the other voters must be a quorum. */
 static const char *connection_obstacle(const zk_zab_t *zab)
 {
-    bool connects[ZK_VOTERS_MAX] = {false}, all_connect = zab->preference.probe_flag == CAN_CONNECT;
+    bool all_connect = zab->preference.probe_flag == CAN_CONNECT;
 
     for (size_t i = 0; i < zab->lead.count; i++)
         if (is_polled(zab, zab->lead.peers[i]) && (zab->lead.peers[i]->preference.flags & CAN_CONNECT) == 0)
             all_connect = false;
-    if (!all_connect)
-        return "did not accept a test connection from every member";
-    for (int32_t i = 0; i < zab->voters.count; i++) {
-        const zk_peer_t *peer = find_peer(zab, zab->voters.sids[i]);
-
-        connects[i] = zab->voters.sids[i] == zab->options.self || (peer != NULL && is_polled(zab, peer));
-    }
-    return zk_voters_reached(&zab->voters, connects) ? NULL : "has no quorum without voters of an older release";
+    return all_connect ? NULL : "did not accept a test connection from every member";
 }
 
 /* ---- the leader's side ---- */
@@ -369,7 +360,7 @@ bool zk_preference_explain(const zk_zab_t *zab, zk_buffer_t *out)
     if (zab->state == ZK_SERVER_LEADING)
         obstacle = ensemble_obstacle(zab, &sid);
     else if (zab->state == ZK_SERVER_FOLLOWING && (zab->learner.features & ZK_ZAB_FEATURE_PREFERENCE) == 0)
-        obstacle = "leads, and runs ZooKeeper or an older release";
+        obstacle = "leads, and runs ZooKeeper";
     else
         return false;
     if (obstacle != NULL)

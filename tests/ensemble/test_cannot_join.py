@@ -49,7 +49,7 @@ def test_a_blocked_quorum_port_of_the_leader_is_named(ours):
     ensemble.network.drop(leader.sid, f'ip saddr {one.host} tcp dport {leader.quorum_port}')
     report = report_with(one.launch(), f'quorum port of server {leader.sid} (/{leader.host}:{leader.quorum_port}: ')
     assert 'critical: server 1 has not joined' in report
-    assert not any(guess in report for guess in ('no quorum', 'Start ', 'older release'))
+    assert not any(guess in report for guess in ('no quorum', 'Start ', 'runs ZooKeeper'))
     ask(one, 'ok-to-stop', code=0)
     ensemble.network.heal()
     ensemble.settle()
@@ -70,7 +70,7 @@ def test_a_lost_report_is_not_blamed_on_the_release(ours):
     ensemble[1].launch()
     leader = ensemble.settle().leader()
     ensemble.network.drop(leader.sid, f'ip saddr {ensemble[1].host} tcp dport {leader.quorum_port}')
-    assert 'older release' not in report_with(leader, 'Its report did not arrive')
+    assert 'runs ZooKeeper' not in report_with(leader, 'Its report did not arrive')
 
 
 @pytest.mark.root

@@ -16,7 +16,7 @@ from harness.waiting import let_pass, wait_for
 
 CFG = {'leaderTimeoutMs': None, 'syncLimit': '7200'}
 EARLY = 'if this leader falls silent, leaderTimeoutMs counts'
-LATE = 'Server 1 answers no heartbeats (ZooKeeper, an earlier release, or leaderTimeoutMs=0)'
+LATE = 'Server 1 answers no heartbeats (ZooKeeper, or leaderTimeoutMs=0)'
 
 
 def test_a_suspended_leader_is_replaced_and_its_observer_goes_along(ours):

@@ -1,7 +1,6 @@
 """Tests how the Helm chart renders or rejects its backup and restore values, without a cluster."""
 
 import json
-import shutil
 
 import pytest
 import yaml
@@ -79,18 +78,6 @@ def test_the_longest_release_name_fits_a_cron_job(render):
 def test_an_invalid_value_is_rejected(render, key, value, reason):
     error = render({**REMOTE, key: value}, 1)
     assert reason in error and 'hunter2' not in error
-
-
-def test_the_reused_values_of_an_older_chart_work_until_backups_are_enabled(render, folder):
-    """helm upgrade --reuse-values replaces the chart's defaults with those of the installed release."""
-    chart = shutil.copytree(CHART, folder + '/paddock')
-    with open(CHART + '/values.yaml') as new, open(chart + '/values.yaml', 'w') as old:
-        yaml.safe_dump({key: value for key, value in yaml.safe_load(new).items() if key not in ('backup', 'restore', 'rclone')},
-                       old)
-    assert not of_kind(render({}, chart=chart), 'CronJob')
-    assert '--reset-then-reuse-values' in render(REMOTE, 1, chart=chart)
-    assert '--reset-then-reuse-values' in render(RESTORE, 1, chart=chart)
-    assert of_kind(render({'restore.from': 'zk-backups'}, chart=chart), 'Job')
 
 
 def restore_name(objects):

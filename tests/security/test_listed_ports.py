@@ -245,4 +245,4 @@ def test_no_secure_port_is_added_beside_a_java_server(ours, java, authority):
     ensemble = Ensemble([java, ours, ours], authority, has_secure=False).start(leader=3)
     ensemble[2].has_secure = True
     assert ensemble.ask_for(ensemble[2], ensemble[3]) == w.BAD_ARGUMENTS
-    ensemble[3].wait_for_log('server 1 is not Paddock 0.2.0 or later')
+    ensemble[3].wait_for_log('server 1 runs ZooKeeper')

@@ -98,7 +98,7 @@ void sim_ensemble_options(sim_t *sim, sim_server_t *server, zk_replica_options_t
     if (sim_knows_handovers(sim, server->index)) {
         zab->features |= ZK_ZAB_FEATURE_HANDOVER | (sim->config.surveys ? ZK_ZAB_FEATURE_SURVEY : 0);
         zab->features |= ZK_ZAB_FEATURE_BYPASS | ZK_ZAB_FEATURE_JOIN | ZK_ZAB_FEATURE_DIGEST;
-        zab->features |= server->sid != sim->config.no_preference_sid ? ZK_ZAB_FEATURE_PREFERENCE : 0;
+        zab->features |= ZK_ZAB_FEATURE_PREFERENCE;
         zab->disk_timeout_ms = sim->config.disk_timeout_ms;
     }
     zab->first_counter = sim->config.first_counter;

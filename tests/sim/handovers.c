@@ -89,13 +89,10 @@ void sim_handover_fault(sim_t *sim, sim_fault_t *fault, sim_server_t *server)
 
 void sim_check_handover_packet(sim_t *sim, const sim_conn_t *conn, int32_t type)
 {
-    int64_t older = sim->config.no_preference_sid - 1;
-
     if (type < ZK_PACKET_HANDOVER_ASK || type > ZK_PACKET_PREFERENCE)
         return;
     sim->stats.appointments += type == ZK_PACKET_HANDOVER;
-    if (!sim_knows_handovers(sim, conn->end[0]) || !sim_knows_handovers(sim, conn->end[1]) ||
-        (type == ZK_PACKET_PREFERENCE && (conn->end[0] == older || conn->end[1] == older)))
+    if (!sim_knows_handovers(sim, conn->end[0]) || !sim_knows_handovers(sim, conn->end[1]))
         sim_fail(sim, "a packet of type %d between servers %d and %d, of which one does not know it", type,
                  conn->end[0] + 1, conn->end[1] + 1);
 }

@@ -3,17 +3,14 @@
 No service is installed: which folder a run has changed shows in a program that was deleted before it."""
 
 import shutil
-import uuid
 
 import pytest
 
-from harness import wine
 from windows.setups import KEY, LIST, PROGRAMS, has_key, system_path, value
 
 pytestmark = pytest.mark.builds('windows')
 
 REPAIR = ('REINSTALL=ALL', 'REINSTALLMODE=amus')
-RELEASED_PRODUCT = '{%s}' % str(uuid.uuid5(uuid.NAMESPACE_DNS, 'paddock-0.1.0')).upper()
 USUAL = 'Program Files/Paddock'
 
 
@@ -86,20 +83,4 @@ def test_a_second_setup_has_its_own_entries_and_neither_takes_nor_purges_the_dat
     assert neighbour() == before
     assert not (setups.menu / 'Paddock 2').exists()
     assert value(PROGRAMS + 'Paddock 2', 'InstallLocation') == ''
-    assert_nothing_is_left_after_the_last(setups)
-
-
-def test_the_folder_of_a_package_without_a_list_is_found_and_no_other_taken_for_it(setups, neighbour, newer):
-    setups.install('/SERVICE=none', '/DATA=data', '/D=C:\\one')
-    for words in (('delete', LIST), ('delete', PROGRAMS + 'Paddock 2'),  # what the installers of 35c3186 leave
-                  ('add', KEY, '/v', 'InPath', '/t', 'REG_DWORD', '/d', '1'),
-                  ('add', KEY, '/v', 'InstallDir', '/d', 'C:\\one'),
-                  ('add', PROGRAMS + RELEASED_PRODUCT, '/v', 'DisplayName', '/d', 'Paddock')):
-        wine.run('reg', *words, '/f')
-    setups.use(newer)
-    assert changed_by(setups, setups.install_package, 'SERVICE=none') == ['one']
-    purge(setups, 'one')
-    before = setups.files(setups.c / 'two')
-    setups.remove_package('PURGE=1', fails=None)  # it went with its only installation
-    assert setups.files(setups.c / 'two') == before
     assert_nothing_is_left_after_the_last(setups)

@@ -21,7 +21,7 @@ pytestmark = pytest.mark.builds('windows')
 SETUP, PACKAGE = 'setup', 'package'
 MIXTURES = [pytest.param(ways, id='-'.join(ways), marks=[] if ways == (PACKAGE, SETUP, PACKAGE) else pytest.mark.long)
             for ways in itertools.product((SETUP, PACKAGE), repeat=3)]
-# Of all installations together: the first one for releases that know only one, and the product of Windows Installer.
+# Of all installations together: the first one, and the product of Windows Installer.
 SHARED = re.compile('|'.join((re.escape(KEY) + r'(\\Package)?', re.escape(LIST), re.escape(PROGRAMS) + r'\{.*\}')))
 
 
@@ -183,12 +183,10 @@ def test_a_package_with_two_installations_repairs_and_removes_only_the_one_that_
 
 
 @pytest.mark.long
-@pytest.mark.parametrize('commit, old_way, new_way', [
-    ('1e6f275', SETUP, SETUP), ('1e6f275', SETUP, PACKAGE), ('35c3186', SETUP, PACKAGE), ('35c3186', PACKAGE, SETUP),
-    ('35c3186', PACKAGE, PACKAGE)])
-def test_an_installation_of_a_release_is_upgraded_and_removed(setups, installers, released, folder, commit, old_way,
-                                                              new_way):
-    setups.use(released(commit))
+@pytest.mark.parametrize('old_way, new_way', list(itertools.product((SETUP, PACKAGE), repeat=2)))
+def test_an_installation_of_the_last_release_is_upgraded_and_removed(setups, installers, released, folder, old_way,
+                                                                     new_way):
+    setups.use(released('b7125968'))
     old = Installation(setups, folder, 1, old_way, True).install()
     setups.use(installers)
     other = Installation(setups, folder, 2, SETUP, False).install()
@@ -201,7 +199,7 @@ def test_an_installation_of_a_release_is_upgraded_and_removed(setups, installers
     assert (old.home / 'manual/README.md').exists()
     assert f'service {old.service}: Starting zookeeper ... STARTED' in setups.told()
     old.assert_runs(installers.version)
-    assert programs()[1] == ['0.1.0' if new_way == SETUP else installers.version] * (PACKAGE in (old_way, new_way))
+    assert programs() == ({old.name: installers.version, other.name: installers.version}, [])
     old.purge()
     assert not (old.home / 'bin').exists() and not (old.home / 'data').exists()
     assert programs() == ({other.name: installers.version}, [])

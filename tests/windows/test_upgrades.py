@@ -1,19 +1,16 @@
 """Tests that upgrades and removals, by the setup and by the MSI package, keep all that a user wrote and every znode."""
 
 import re
-from pathlib import Path
 
 import pytest
 
 from harness.network import free_port, free_ports
-from harness.options import ROOT
 from windows.setups import assert_kept, write
 
 pytestmark = pytest.mark.builds('windows')
 
 ENSEMBLE = (1, 2, 3)
 OF_USERS = ('myid', '.cfg', 'zkServer.cmd', 'notes.txt')  # what running servers write is looked at by its znodes
-EDITED = ('bin/zkServer.cmd', *(f'conf/zoo{n}.cfg' for n in ENSEMBLE))
 OF_THE_SETUP = re.compile(r'zk/(uninstall\.exe|(README|LICENSE|NOTICES|NOTICES-setup|installed-files)\.txt|'
                           r'bin/\w[\w-]*\.(exe|cmd)|conf/(zoo_sample|ensemble|observer)\.cfg|'
                           r'manual/.*|logs/zookeeper-\w+-server-.*\.log)$')
@@ -63,11 +60,6 @@ def fill(setups, data):
     return znodes
 
 
-def read_digests(file_list):
-    """The digests in a list such as installed-files.txt, by path."""
-    return {path: digest for digest, path in re.findall(r'^(\w{64})  (.+)$', file_list.read_text(), re.MULTILINE)}
-
-
 def upgrades_keep_every_file_that_was_edited(setups, data, znodes):
     before = setups.files(setups.home, data, ending=OF_USERS)
     setups.install()
@@ -78,24 +70,15 @@ def upgrades_keep_every_file_that_was_edited(setups, data, znodes):
         assert_kept(*znode)
     assert setups.files(setups.home, ending='.new') == {}
 
-    shipped = read_digests(setups.home / 'installed-files.txt')
-    released = read_digests(Path(ROOT, 'installer/win/released-files.txt'))
-    (setups.home / 'installed-files.txt').unlink()  # a release without a list
-    setups.install()
-    assert setups.files(setups.home, data, ending=OF_USERS) == before
-    new_versions = {f'zk/{path}.new': shipped[path] for path in EDITED if shipped[path] != released[path]}
-    assert new_versions and setups.files(setups.home, ending='.new') == new_versions
-
 
 def uninstalling_leaves_edited_files_and_all_data(setups, data):
     for name in ('Zero', 'Z1', 'Z2', 'Z3'):
         setups.server('stop', '-n', name)
     before = setups.files(setups.home, data)
-    new_versions = setups.files(setups.home, ending='.new').keys()
     setups.uninstall()
     after = setups.files(setups.home, data)
     assert after.items() <= before.items()
-    assert {name for name in before.keys() - after.keys() if not OF_THE_SETUP.match(name)} == new_versions
+    assert {name for name in before.keys() - after.keys() if not OF_THE_SETUP.match(name)} == set()
     assert 'zk/bin/zkServer.cmd' in after and 'zk/bin/zkserver.exe' not in after
     assert any(name.startswith('zk/logs/version-2/log.') for name in after)
 

@@ -64,15 +64,10 @@ def make_released(folder, commit, installers, build):
            code=None).returncode != 0:
         pytest.skip('this is no clone with the commit ' + commit)
     run('tar', '-xf', 'source.tar', cwd=folder)
-    scripts, name, stage = folder / 'installer/win', f'{folder}/paddock-0.1.0-win64', _unpack(folder, installers)
+    scripts, name, stage = folder / 'installer/win', f'{folder}/paddock-0.0.1-win64', _unpack(folder, installers)
     shutil.rmtree(stage / 'manual')
-    (stage / 'NOTICES.txt').unlink()
-    if (scripts / 'released-files.txt').exists():
-        names = sorted(str(path.relative_to(stage)) for path in stage.rglob('*') if path.is_file())
-        (stage / 'installed-files.txt').write_text(run('sha256sum', *names, cwd=stage).stdout)
-    script = scripts / 'paddock.nsi'
-    script.write_text(script.read_text().replace('SetCompressor /SOLID lzma', 'SetCompress off'))
-    run('makensis', '-V2', '-DVERSION=0.1.0', '-DSIZE=1', f'-DSTAGE={stage}', '-DHELPER=' + build.program('zksetup'),
-        f'-DICON={folder}/win/paddock.ico', f'-DOUTPUT={name}-setup.exe', script, seconds=wine.SLOW)
-    if (scripts / 'msi.sh').exists():
-        run(scripts / 'msi.sh', name + '-setup.exe', '0.1.0', name + '.msi', seconds=wine.SLOW)
+    script = scripts / 'paddock.nsi'  # it runs today's helper, which does not take this file
+    script.write_text(script.read_text().replace(' "$PLUGINSDIR\\released-files.txt"', ''))
+    run(scripts / 'setup.sh', stage, build.program('zksetup'), '0.0.1', name + '-setup.exe', '-DUNCOMPRESSED',
+        seconds=wine.SLOW)
+    run(scripts / 'msi.sh', name + '-setup.exe', '0.0.1', name + '.msi', seconds=wine.SLOW)

@@ -44,20 +44,10 @@ static bool is_program(const char *path)
 typedef struct placing {
     const char *stage;
     const char *home;
-    const apr_array_header_t *before;   /* the files of the last setup; empty without a manifest */
-    const apr_array_header_t *released; /* the files of releases without a manifest */
-    apr_array_header_t *after;          /* the files that this setup has written */
+    const apr_array_header_t *before; /* the files of the last setup; empty without a manifest */
+    apr_array_header_t *after;        /* the files that this setup has written */
     FILE *out;
 } placing_t;
-
-/* Whether an earlier setup wrote PATH with DIGEST, which means that the file was not changed. */
-static bool is_ours(const placing_t *placing, const char *path, const char *digest)
-{
-    if (placing->before->nelts > 0)
-        return manifest_has(placing->before, path, digest);
-    /* The programs of those releases are not in the list: they were built in many places. */
-    return is_program(path) || manifest_has(placing->released, path, digest);
-}
 
 /* Put FRESH in the place of the program PATH.  Windows lets a program that runs be renamed, but not replaced. */
 static apr_status_t replace_program(const char *fresh, const char *path, apr_pool_t *pool)
@@ -122,9 +112,7 @@ static apr_status_t place_beside(const placing_t *placing, const manifest_entry_
     }
     manifest_add(placing->after, entry->path, entry->digest);
     name = apr_pstrcat(placing->after->pool, entry->path, ".new", NULL);
-    if (!manifest_has(placing->before, name, NULL) &&
-        (manifest_has(placing->before, entry->path, entry->digest) ||
-         manifest_has(placing->released, entry->path, entry->digest))) {
+    if (!manifest_has(placing->before, name, NULL) && manifest_has(placing->before, entry->path, entry->digest)) {
         fprintf(placing->out, "%s was changed and stays as it is\n", entry->path);
         return APR_SUCCESS;
     }
@@ -145,7 +133,7 @@ static apr_status_t place_one(const placing_t *placing, const manifest_entry_t *
         rv = manifest_digest(&digest, to, pool, note);
         if (rv != APR_SUCCESS)
             return rv;
-        if (strcmp(digest, entry->digest) != 0 && !is_ours(placing, entry->path, digest))
+        if (strcmp(digest, entry->digest) != 0 && !manifest_has(placing->before, entry->path, digest))
             return place_beside(placing, entry, pool, note);
     }
     manifest_add(placing->after, entry->path, entry->digest);
@@ -181,12 +169,10 @@ static void remove_outdated(const placing_t *placing, apr_pool_t *pool)
     }
 }
 
-apr_status_t files_place(const char *stage, const char *released, const char *home, FILE *out,
-                         apr_pool_t *pool, zk_note_t *note)
+apr_status_t files_place(const char *stage, const char *home, FILE *out, apr_pool_t *pool, zk_note_t *note)
 {
     placing_t placing = {.stage = stage, .home = home, .out = out};
     apr_array_header_t *before = NULL;
-    apr_array_header_t *known = NULL;
     apr_array_header_t *new_files = NULL;
     apr_pool_t *pass;
     apr_status_t rv;
@@ -194,15 +180,12 @@ apr_status_t files_place(const char *stage, const char *released, const char *ho
 
     rv = manifest_read(&new_files, below(stage, MANIFEST_NAME, pool), pool, note);
     if (rv == APR_SUCCESS)
-        rv = manifest_read(&known, released, pool, note);
-    if (rv == APR_SUCCESS)
         rv = manifest_read(&before, below(home, MANIFEST_NAME, pool), pool, note);
     if (rv != APR_SUCCESS)
         return rv;
     if (new_files->nelts == 0)
         return zk_note(note, APR_ENOENT, "'%s' has no list of files", stage);
     placing.before = before;
-    placing.released = known;
     placing.after = apr_array_make(pool, new_files->nelts, sizeof(manifest_entry_t));
     apr_pool_create_ex(&pass, pool, zk_pool_abort, NULL);
     for (i = 0; i < new_files->nelts && rv == APR_SUCCESS; i++) {

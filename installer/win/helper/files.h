@@ -16,14 +16,13 @@
 
 /* Copy the files listed in STAGE/installed-files.txt from STAGE to HOME, and write that list there.
  * Unchanged files of an earlier release in HOME are replaced, or deleted if the new release does
- * not have them.  RELEASED is the path of a list of the files of releases that wrote no list.
+ * not have them.
  *
  * A changed text file is kept; if the release has a new version of it, that is written as NAME.new.
  * A changed program is renamed to NAME.old.  OUT receives a line for each of these files.
  *
  * A program that runs goes on running, as NAME.replaced-N. */
-apr_status_t files_place(const char *stage, const char *released, const char *home, FILE *out,
-                         apr_pool_t *pool, zk_note_t *note);
+apr_status_t files_place(const char *stage, const char *home, FILE *out, apr_pool_t *pool, zk_note_t *note);
 
 /* Delete those NAME.replaced-N of HOME that have ended.  Returns whether none is left. */
 bool files_remove_replaced(const char *home, apr_pool_t *pool);

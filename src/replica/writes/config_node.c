@@ -75,9 +75,9 @@ static bool has_right(zk_replica_t *replica, const zk_requester_t *requester)
            zk_acl_allows(&replica->options.auth, znode.acl, ZK_PERM_WRITE, requester->identities);
 }
 
-/* May NEXT have its secure client ports?  Neither Paddock 0.1.0 nor Java before 3.10 can parse such a list, and the
- * first would ack it and go on with the old one.  They offer no features, which does not tell them from Java 3.10.  The
- * first such list needs word from every voter; an observer that is not connected here cannot be asked. */
+/* May NEXT have its secure client ports?  ZooKeeper before 3.10 cannot parse such a list, and a leader cannot tell it
+ * from 3.10.  The first such list needs word from every voter; an observer that is not connected here cannot be
+ * asked. */
 static bool admits_secure_ports(const zk_replica_t *replica, const zk_server_list_t *next, zk_note_t *note)
 {
     bool is_first = !zk_server_list_has_secure_ports(zk_zab_servers(replica->zab));
@@ -93,7 +93,7 @@ static bool admits_secure_ports(const zk_replica_t *replica, const zk_server_lis
         if (member->sid == replica->options.zab.self || (follows ? features != 0 : !is_first || member->is_observer))
             continue;
         zk_note(note, APR_SUCCESS, "server %" PRId64 " %s, so it may not understand secure client ports in the list",
-                member->sid, follows ? "is not Paddock 0.2.0 or later" : "does not follow this leader");
+                member->sid, follows ? "runs ZooKeeper" : "does not follow this leader");
         return false;
     }
     return true;

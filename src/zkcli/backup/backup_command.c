@@ -196,7 +196,7 @@ static int tell_code(const transfer_t *transfer)
     case ZK_CODE_UNIMPLEMENTED:
         return zk_cli_complain(
             shell,
-            "backup: this server cannot send one: it is ZooKeeper's, or an older Paddock. On "
+            "backup: this server cannot send one: it runs ZooKeeper. On "
             "its machine `zktool backup FILE DATADIR` makes the same file");
     case ZK_CODE_NO_AUTH:
         return zk_cli_complain(

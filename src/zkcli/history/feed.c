@@ -214,7 +214,7 @@ int zk_cli_feed_finish(zk_cli_feed_t *feed, int32_t code)
 {
     if (code == ZK_CODE_UNIMPLEMENTED)
         return zk_cli_complain(feed->shell,
-                               "this server cannot tell past changes: it is ZooKeeper's, or an older Paddock");
+                               "this server cannot tell past changes: it runs ZooKeeper");
     if (code == ZK_CODE_NO_AUTH)
         return zk_cli_deny(feed->shell, " With feed.enabled=true, a server shows past changes to all clients.");
     if (code == ZK_CLIENT_FEED_GONE || code == ZK_CLIENT_FEED_AHEAD)

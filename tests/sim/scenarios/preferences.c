@@ -31,12 +31,6 @@ static void with_java(sim_config_t *config)
     config->plain_sid = 2;
 }
 
-static void with_older(sim_config_t *config)
-{
-    defaults(config);
-    config->no_preference_sid = 2;
-}
-
 /* Does the work of src/server/preference.c. */
 static void update(const preference_run_t *run, const sim_server_t *server)
 {
@@ -208,18 +202,6 @@ static void beside_java(sim_t *sim, int variant)
     expect_change(&run, 20, 1);
 }
 
-static void beside_older(sim_t *sim, int variant)
-{
-    preference_run_t run = begin(sim, "2", "", "2");
-
-    (void)variant;
-    expect_no_change(&run, 80, "server 2 runs ZooKeeper or an older release");
-    run.settings[0] = run.settings[2] = "1";
-    expect_change(&run, 75, 1);
-    command(&run, 2);
-    expect_reason(sim, &sim->servers[0], "server 2 leads, and runs");
-}
-
 static void unfit(sim_t *sim, int variant)
 {
     preference_run_t run = begin(sim, "1", "1", "1");
@@ -343,8 +325,6 @@ const story_t sim_stories_preferences[] = {
      settings_differ, 2},
     {"pref java", "a preference disconnects no clients of ZooKeeper", "preference_beside_java", with_java,
      beside_java, 1},
-    {"pref older", "an older release follows a preferred voter, and is not polled", "preference_polls_all", with_older,
-     beside_older, 1},
     {"pref unfit", "a drained or full voter does not take over", "preference_ignores_drain", defaults, unfit, 2},
     {"pref command", "an operator's handover lasts until a restart or a new setting", "preference_undoes_command",
      defaults, commanded, 2},

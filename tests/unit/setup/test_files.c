@@ -9,7 +9,7 @@
 #include "lib/zk_test.h"
 #include "manifest.h"
 
-static const char *stage, *home, *released;
+static const char *stage, *home;
 static zk_note_t note;
 
 static const char *join(const char *dir, const char *name)
@@ -23,7 +23,6 @@ static void setup(void)
 
     stage = join(dir, "stage");
     home = join(dir, "home");
-    released = join(dir, "released.txt");
 }
 
 static void write_text(const char *dir, const char *name, const char *text)
@@ -75,7 +74,7 @@ static void install(const char *text)
         add_digest(entries, stage, names[i]);
     }
     manifest_write(join(stage, MANIFEST_NAME), entries, zk_test_pool(), &note);
-    CU_ASSERT_EQUAL(files_place(stage, released, home, out, zk_test_pool(), &note), APR_SUCCESS);
+    CU_ASSERT_EQUAL(files_place(stage, home, out, zk_test_pool(), &note), APR_SUCCESS);
     fclose(out);
 }
 
@@ -117,19 +116,13 @@ static void a_changed_program_is_kept_as_old(void)
     CU_ASSERT_STRING_EQUAL(text_of("bin/zktool.exe.old"), "mine");
 }
 
-static void files_of_a_release_without_a_manifest_are_recognised_by_their_digests(void)
+static void a_folder_without_a_manifest_loses_no_file(void)
 {
-    apr_array_header_t *entries = apr_array_make(zk_test_pool(), 3, sizeof(manifest_entry_t));
-
-    write_text(home, "bin/run.cmd", "old release");
     write_text(home, "conf/zoo1.cfg", "mine");
     write_text(home, "bin/zktool.exe", "old program");
-    add_digest(entries, home, "bin/run.cmd");
-    manifest_write(released, entries, zk_test_pool(), &note);
     install("two");
-    CU_ASSERT_STRING_EQUAL(text_of("bin/run.cmd"), "two");
     CU_ASSERT_STRING_EQUAL(text_of("bin/zktool.exe"), "two");
-    CU_ASSERT_STRING_EQUAL(text_of("bin/zktool.exe.old"), "");
+    CU_ASSERT_STRING_EQUAL(text_of("bin/zktool.exe.old"), "old program");
     CU_ASSERT_STRING_EQUAL(text_of("conf/zoo1.cfg"), "mine");
 }
 
@@ -162,8 +155,7 @@ static const zk_test_t tests[] = {
     {"a changed text file is kept, and the new one is installed as .new",
      a_changed_text_file_is_kept_and_the_new_one_is_installed_as_new},
     {"a changed program is kept as .old", a_changed_program_is_kept_as_old},
-    {"files of a release without a manifest are recognised by their digests",
-     files_of_a_release_without_a_manifest_are_recognised_by_their_digests},
+    {"a folder without a manifest loses no file", a_folder_without_a_manifest_loses_no_file},
     {"uninstalling deletes log files of servers, but no transaction logs",
      uninstalling_deletes_log_files_of_servers_but_no_transaction_logs},
     {"a manifest with paths outside the installation is refused",

@@ -4,15 +4,13 @@ certificates, so an init container copies both from rclone's image. That binary 
 {{/* Fails unless a pod can use a remote. Takes a list: the root context, the name of the value, and the remote.
 The messages do not repeat the remote, because a rejected one can contain credentials. */}}
 {{- define "paddock.rclone.check" -}}
-{{- $rclone := (index . 0).Values.rclone | default dict }}
+{{- $rclone := (index . 0).Values.rclone }}
 {{- $name := index . 1 }}
 {{- $remote := index . 2 }}
 {{- if or (not (regexMatch "^\\w[\\w.+@ -]*:[^\r\n]*$" $remote)) (contains "://" $remote) }}
 {{- fail (printf "%s must be REMOTE:PATH, with a remote from rclone.conf, not a URL or connection string" $name) }}
 {{- else if not $rclone.secret }}
 {{- fail (printf "%s needs rclone.secret, a secret with the key rclone.conf" $name) }}
-{{- else if not $rclone.image }}
-{{- fail "rclone.image is missing: upgrade with --reset-then-reuse-values instead of --reuse-values" }}
 {{- end }}
 {{- end -}}
 

@@ -1,10 +1,5 @@
 {{/* Defines the restore Job's pod and name. src/zkserver/pod/pod_restore.c describes how the Job and pod 0 cooperate. */}}
 
-{{/* After --reuse-values, a release from an older chart has no restore values. */}}
-{{- define "paddock.restore.from" -}}
-{{ (.Values.restore | default dict).from | default "" }}
-{{- end -}}
-
 {{/* A Job's pod template is immutable, so another template needs another name. A Job's name has at most 63 characters. */}}
 {{- define "paddock.restore.name" -}}
 {{ include "paddock.name" . | trunc 45 | trimSuffix "-" }}-restore-{{ include "paddock.restore.pod" . | sha256sum | trunc 8 }}
@@ -12,7 +7,7 @@
 
 {{- define "paddock.restore.pod" -}}
 {{- $from := .Values.restore.from }}
-{{- $backup := .Values.backup | default dict }}
+{{- $backup := .Values.backup }}
 {{- $claim := "" }}
 {{- if contains ":" $from }}
 {{- include "paddock.rclone.check" (list . "restore.from" $from) }}

@@ -1,10 +1,8 @@
-{{- /* Runs zkcli backup-job on a schedule. After --reuse-values, a release from an older chart has no backup values. */ -}}
-{{- $backup := .Values.backup | default dict }}
+{{- /* Runs zkcli backup-job on a schedule. */ -}}
+{{- $backup := .Values.backup }}
 {{- if $backup.enabled }}
 {{- if eq (empty $backup.remote) (empty $backup.existingClaim) }}
 {{- fail "backup.enabled needs exactly one of backup.remote and backup.existingClaim" }}
-{{- else if not (and $backup.schedule $backup.activeDeadlineSeconds (hasKey $backup "backoffLimit")) }}
-{{- fail "backup.schedule, .activeDeadlineSeconds or .backoffLimit is missing: upgrade with --reset-then-reuse-values instead of --reuse-values" }}
 {{- else if $backup.remote }}
 {{- include "paddock.rclone.check" (list . "backup.remote" $backup.remote) }}
 {{- end }}

@@ -1,5 +1,5 @@
 {{- /* Restores a backup for pod 0, once. The completed Job is the record of that, so it has no time to live. */ -}}
-{{- if include "paddock.restore.from" . }}
+{{- if .Values.restore.from }}
 apiVersion: batch/v1
 kind: Job
 metadata:

@@ -8,7 +8,7 @@ metadata:
 data:
   zoo.cfg: |
     {{- include "paddock.settings" . | nindent 4 }}
-  {{- if include "paddock.restore.from" . }}
+  {{- if .Values.restore.from }}
   # Pod 0 waits for this Job instead of starting with an empty tree.
   restore-job: {{ include "paddock.restore.name" . }}
   {{- end }}
