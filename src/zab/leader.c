@@ -13,7 +13,9 @@
  * Confirmation of leadership: a round is one PING to every learner that is served; answers come in
  * order, so counting them shows which were sent after the request.  A learner that answers still
  * followed this leader at that time, and a newer leader would need a member of every quorum.
- * Requests that come during a round wait for the next one.
+ * A request needs a round that begins after it, so its ticket is the number of the next round.  Rounds overlap: with N
+ * in flight, the next one begins N ms after the last.  A request therefore takes little more than one round trip, and
+ * requests still share rounds when the members are close or a quorum is slow.
  *
  * Facts: upstream Leader.java (lead), LearnerHandler.java (run, ping, SyncLimitCheck);
  * docs/developing/quorum-protocol.md. */
@@ -134,7 +136,7 @@ void zk_leader_reset(zk_zab_t *zab)
     zk_leader_sweep(zab);
     ZK_ASSERT(lead->count == 0);
     *lead = (zk_leader_t){
-        .peers = peers, .capacity = capacity, .confirm_asked = asked, .confirmed = asked};
+        .peers = peers, .capacity = capacity, .confirm_asked = asked, .confirm_round = asked, .confirmed = asked};
     for (i = 0; i < zab->voters.count; i++)
         lead->acked[i] = INT64_MIN;
     lead->began_ms = lead->phase_ms = lead->called_ms = zab->now_ms;
@@ -172,7 +174,7 @@ void zk_leader_end(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     zk_zab_output(outputs, ZK_ZAB_UNLISTEN);
     for (i = 0; i < zab->lead.count; i++)
         zk_leader_drop(zab, zab->lead.peers[i], outputs);
-    zab->lead.is_round_open = false;
+    zab->lead.confirmed = zab->lead.confirm_round = zab->lead.confirm_asked; /* abandons the rounds */
 }
 
 /* ---- NEWLEADER ---- */
@@ -271,7 +273,7 @@ static void take_ack(zk_zab_t *zab, zk_peer_t *peer, int64_t zxid, zk_zab_output
     zk_broadcast_ack(zab, peer->sid, zxid);
 }
 
-static bool is_confirmed(const zk_zab_t *zab)
+static bool is_confirmed(const zk_zab_t *zab, int64_t round)
 {
     bool agrees[ZK_VOTERS_MAX] = {false};
     int32_t own = zk_voters_place(&zab->voters, zab->options.self);
@@ -283,9 +285,9 @@ static bool is_confirmed(const zk_zab_t *zab)
     for (i = 0; i < zab->lead.count; i++) {
         const zk_peer_t *peer = zab->lead.peers[i];
         int32_t place = zk_voters_place(&zab->voters, peer->sid);
+        uint64_t round_ping = peer->round_pings[round % ZK_CONFIRM_ROUNDS_MAX];
 
-        if (place >= 0 && !peer->is_gone && !peer->is_observer && peer->round_ping != 0 &&
-            peer->pings_answered >= peer->round_ping)
+        if (place >= 0 && !peer->is_gone && !peer->is_observer && round_ping != 0 && peer->pings_answered >= round_ping)
             agrees[place] = true;
     }
     return zk_leader_has_quorum(zab, agrees);
@@ -299,50 +301,59 @@ static void ping(zk_zab_t *zab, zk_peer_t *peer, zk_span_t *span, zk_zab_outputs
     if (peer->stage != ZK_PEER_SERVED)
         return; /* it does not answer pings yet */
     peer->pings_sent++;
-    if (zab->lead.is_round_open && peer->round_ping == 0)
-        peer->round_ping = peer->pings_sent;
+    for (int64_t round = zab->lead.confirmed + 1; round <= zab->lead.confirm_round; round++)
+        if (peer->round_pings[round % ZK_CONFIRM_ROUNDS_MAX] == 0)
+            peer->round_pings[round % ZK_CONFIRM_ROUNDS_MAX] = peer->pings_sent;
 }
 
 static void begin_round(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
     zk_leader_t *lead = &zab->lead;
     zk_span_t span = {0, 0};
-    size_t i;
 
-    ZK_ASSERT(zab->is_serving && lead->confirm_asked > lead->confirmed);
-    lead->is_round_open = true;
-    lead->confirm_round = lead->confirm_asked;
-    for (i = 0; i < lead->count; i++)
-        lead->peers[i]->round_ping = 0;
-    for (i = 0; i < lead->count; i++)
-        if (!lead->peers[i]->is_gone && lead->peers[i]->stage == ZK_PEER_SERVED &&
-            zk_voters_place(&zab->voters, lead->peers[i]->sid) >= 0)
-            ping(zab, lead->peers[i], &span, outputs);
+    ZK_ASSERT(zab->is_serving && lead->confirm_asked == lead->confirm_round + 1);
+    lead->confirm_round++;
+    lead->round_ms = zab->now_ms;
+    for (size_t i = 0; i < lead->count; i++) {
+        zk_peer_t *peer = lead->peers[i];
+
+        peer->round_pings[lead->confirm_round % ZK_CONFIRM_ROUNDS_MAX] = 0;
+        if (!peer->is_gone && peer->stage == ZK_PEER_SERVED && zk_voters_place(&zab->voters, peer->sid) >= 0)
+            ping(zab, peer, &span, outputs);
+    }
 }
 
-static void end_round(zk_zab_t *zab, zk_zab_outputs_t *outputs)
+int64_t zk_zab_confirm_wait_ms(const zk_zab_t *zab, int64_t mono_ms)
+{
+    const zk_leader_t *lead = &zab->lead;
+    int64_t in_flight = lead->confirm_round - lead->confirmed;
+
+    if (lead->confirm_asked == lead->confirm_round || in_flight == ZK_CONFIRM_ROUNDS_MAX)
+        return INT64_MAX;
+    return lead->round_ms + in_flight > mono_ms ? lead->round_ms + in_flight - mono_ms : 0;
+}
+
+/* End the rounds that a quorum has confirmed, and begin the next one if it is due. */
+static void run_rounds(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
     zk_leader_t *lead = &zab->lead;
 
-    while (lead->is_round_open && is_confirmed(zab)) {
-        lead->is_round_open = false;
-        lead->confirmed = lead->confirm_round;
-        zk_zab_output(outputs, ZK_ZAB_CONFIRMED)->zxid = lead->confirm_round;
-        if (lead->confirm_asked > lead->confirm_round)
+    for (;;) {
+        if (lead->confirmed < lead->confirm_round && is_confirmed(zab, lead->confirmed + 1))
+            zk_zab_output(outputs, ZK_ZAB_CONFIRMED)->zxid = ++lead->confirmed;
+        else if (zk_zab_confirm_wait_ms(zab, zab->now_ms) == 0)
             begin_round(zab, outputs);
+        else
+            return;
     }
 }
 
 int64_t zk_zab_confirm(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 {
-    zk_leader_t *lead = &zab->lead;
-
     ZK_ASSERT(zab->state == ZK_SERVER_LEADING && zab->phase == ZK_ZAB_BROADCAST);
-    lead->confirm_asked++;
-    if (!lead->is_round_open)
-        begin_round(zab, outputs);
-    end_round(zab, outputs);
-    return lead->confirm_asked;
+    zab->lead.confirm_asked = zab->lead.confirm_round + 1;
+    run_rounds(zab, outputs);
+    return zab->lead.confirm_asked;
 }
 
 static void served_packet(zk_zab_t *zab, zk_peer_t *peer, const zk_quorum_packet_t *packet,
@@ -355,7 +366,7 @@ static void served_packet(zk_zab_t *zab, zk_peer_t *peer, const zk_quorum_packet
             peer->pings_answered++;
         zk_session_reports_received(peer);
         zk_machine_upward(peer->sid, peer->link, packet, outputs);
-        end_round(zab, outputs);
+        run_rounds(zab, outputs);
         break;
     case ZK_PACKET_HEARTBEAT:
         if (zk_heartbeat_take_answer(zab, peer, packet->data))
@@ -631,6 +642,8 @@ void zk_leader_tick(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     ZK_ASSERT(zk_machine_leads(zab) && zab->is_serving == (zab->phase == ZK_ZAB_BROADCAST));
     if (zab->options.is_alone)
         return;
+    if (zk_zab_confirm_wait_ms(zab, zab->now_ms) == 0)
+        run_rounds(zab, outputs);
     if (lead->replaced_ms != 0) {
         zk_reconfig_hand_over(zab);
         return;

@@ -176,6 +176,32 @@ static void a_confirmation_needs_replies_of_a_quorum_to_a_later_question(void)
     CU_ASSERT_EQUAL(cluster_servers[3].confirmed, ticket + 1);
 }
 
+static void a_question_does_not_wait_for_the_replies_to_an_earlier_one(void)
+{
+    int64_t first, second;
+    size_t pings;
+
+    cluster_start_all(3, 3);
+    cluster_stall(2, 3, true);
+    cluster_stall(1, 3, true);
+    pings = cluster_count(3, 2, ZK_PACKET_PING);
+    first = cluster_confirm(3);
+    cluster_settle();
+    cluster_stall(3, 1, true); /* server 1 replies to the first question only */
+    second = cluster_confirm(3);
+    CU_ASSERT_EQUAL(cluster_confirm(3), second);
+    CU_ASSERT_EQUAL(zk_zab_confirm_wait_ms(cluster_servers[3].zab, cluster_ms), 1);
+    cluster_run(10);
+    CU_ASSERT_EQUAL(cluster_count(3, 2, ZK_PACKET_PING), pings + 2);
+    cluster_stall(1, 3, false);
+    cluster_settle();
+    CU_ASSERT_EQUAL(cluster_servers[3].confirmed, first);
+    cluster_stall(2, 3, false);
+    cluster_settle();
+    CU_ASSERT_EQUAL(cluster_servers[3].confirmed, second);
+    CU_ASSERT_EQUAL(zk_zab_confirm_wait_ms(cluster_servers[3].zab, cluster_ms), INT64_MAX);
+}
+
 /* ZOOKEEPER-1675, 2136, 3600. */
 static void an_isolated_leader_confirms_nothing(void)
 {
@@ -323,6 +349,8 @@ static const zk_test_t tests[] = {
     {"an observer can run without a log", an_observer_can_run_without_a_log},
     {"a confirmation needs replies of a quorum to a later question",
      a_confirmation_needs_replies_of_a_quorum_to_a_later_question},
+    {"a question does not wait for the replies to an earlier one",
+     a_question_does_not_wait_for_the_replies_to_an_earlier_one},
     {"an isolated leader confirms nothing (1675, 2136, 3600)", an_isolated_leader_confirms_nothing},
     {"when a role ends all logged proposals are applied (2845)",
      when_a_role_ends_all_logged_proposals_are_applied},
