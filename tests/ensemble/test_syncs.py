@@ -8,7 +8,7 @@ from harness.client import Client
 from harness.server import JAVA
 from harness.waiting import wait_for_value
 
-READS, WRITES = 200, 3
+READS, WRITES = 1000, 3
 READ = [(w.SYNC, w.ustr('/')), (w.GET_DATA, w.path_watch('/a'))]
 
 

@@ -30,7 +30,7 @@ enum {
     ALONE_FACTOR = 32,
     TOGETHER_FACTOR = 4,      /* all pipelining clients together get this many of those shares */
     PIPELINES = 251,
-    EXEMPT_MAX = 512, /* syncs and reads of one client */
+    EXEMPT_MAX = 4096, /* syncs and reads of one client; at most half of globalOutstandingLimit */
     MEASURE_MS = 1000, /* between two measurements; and this many commits, since each costs the time of one */
     MEASURE_COMMITS = 32
 };
@@ -158,7 +158,8 @@ void zk_shares_begin(zk_replica_t *replica, zk_request_t *request)
     zk_replica_client_t *client = request->client;
 
     request->is_exempt = (request->kind == ZK_REQUEST_SYNC || request->kind == ZK_REQUEST_READ) &&
-                         client->share_exempt == client->outstanding - 1 && client->share_exempt < EXEMPT_MAX;
+                         client->share_exempt == client->outstanding - 1 && client->share_exempt < EXEMPT_MAX &&
+                         client->share_exempt < replica->options.outstanding_max / 2;
     if (request->is_exempt) {
         client->share_exempt++;
         return;
