@@ -4,6 +4,9 @@ These tests guard against two known faults of ZooKeeper and similar servers: sna
 purging removes the files of another server.
 """
 
+import re
+from pathlib import Path
+
 import pytest
 
 from harness import wire as w
@@ -22,6 +25,20 @@ def test_many_small_writes_into_50_mb_leave_few_snapshots(ours):
     client.do_all(w.CREATE, (w.create('/n%05d' % i, b'd' * 1000) for i in range(50000)), window=1000)
     write_many(client, 400000, '/n00001')
     assert len(snapshots(server)) <= 4  # three, and one that is being written
+
+
+def test_large_values_are_written_without_zeros_ahead_of_them(native):
+    server = Server(native.server).start()
+    client, value, count = Client(server), bytes(100000), 20
+    client.create('/a')
+
+    def written():
+        return int(re.search(r'wchar: (\d+)', Path('/proc/%d/io' % server.proc.pid).read_text())[1])
+
+    before = written()
+    for _ in range(count):
+        client.do(w.SET_DATA, w.set_data('/a', value))
+    assert count * len(value) < written() - before < 1.1 * count * len(value)
 
 
 def test_the_first_start_on_files_of_another_server_removes_none(ours):
