@@ -69,6 +69,22 @@ static void answered_requests_do_not_count_toward_the_limit(void)
     CU_ASSERT_TRUE(ensemble_all_have("/e18"));
 }
 
+static void a_sync_during_a_round_makes_a_tick_due(void)
+{
+    ensemble_client_t *client;
+    zk_replica_t *leader;
+    int64_t now_ms;
+
+    ensemble_start_all();
+    leader = ensemble_replica(ensemble_leader());
+    client = ensemble_client_connect(ensemble_leader());
+    now_ms = zk_replica_zab(leader)->now_ms;
+    ensemble_client_post_sync(client, "/");
+    CU_ASSERT_TRUE(zk_replica_tick_wait_ms(leader, 0, now_ms) > 1);
+    ensemble_client_post_sync(client, "/");
+    CU_ASSERT_EQUAL(zk_replica_tick_wait_ms(leader, 0, now_ms), 1);
+}
+
 static int32_t forwarded_flags;
 
 /* Read the last field of a forwarded create. */
@@ -257,6 +273,7 @@ static const zk_test_t tests[] = {
      a_learner_with_too_many_uncommitted_requests_is_disconnected},
     {"answered requests do not count toward the limit",
      answered_requests_do_not_count_toward_the_limit},
+    {"a sync during a round makes a tick due", a_sync_during_a_round_makes_a_tick_due},
     {"sessions that do not fit into a ping are sent with the next",
      sessions_that_do_not_fit_into_a_ping_are_sent_with_the_next},
     {"an unknown session is refused and leaves no state",
