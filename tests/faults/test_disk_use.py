@@ -28,7 +28,7 @@ def test_many_small_writes_into_50_mb_leave_few_snapshots(ours):
 
 
 def test_large_values_are_written_without_zeros_ahead_of_them(native):
-    server = Server(native.server).start()
+    server = Server(native.server, {'preAllocSize': None}).start()
     client, value, count = Client(server), bytes(100000), 20
     client.create('/a')
 
