@@ -14,11 +14,6 @@
 
 enum { VERSION = 1, ACL_ENTRIES_MAX = 10000 };
 
-int32_t zk_cli_next_sequence(const zk_stat_t *stat)
-{
-    return (int32_t)(((uint32_t)stat->cversion + (uint32_t)stat->num_children) / 2);
-}
-
 /* ---- writing ---- */
 
 static void write_znode(zk_json_writer_t *json, const zk_export_line_t *line)
@@ -30,7 +25,8 @@ static void write_znode(zk_json_writer_t *json, const zk_export_line_t *line)
     if (line->kind == ZK_CLI_KIND_EPHEMERAL)
         zk_json_hex(json, "owner", line->owner);
     zk_cli_json_data(json, "data", line->data, false);
-    zk_cli_json_acl(json, "acl", &line->acl);
+    if (line->acl.count != 0)
+        zk_cli_json_acl(json, "acl", &line->acl);
     if (line->next_sequence > 0)
         zk_json_integer(json, "nextSequence", line->next_sequence);
 }
@@ -173,7 +169,7 @@ static bool read_acl(zk_acl_vector_t *acl, const json_t *array, zk_arena_t *aren
     size_t count = json_array_size(array);
 
     if (count == 0)
-        return INVALID(note, "acl %s", array == NULL ? "is missing" : "has no entry");
+        return array == NULL || INVALID(note, "acl has no entry");
     if (count > ACL_ENTRIES_MAX)
         return INVALID(note, "more than %d entries of acl", ACL_ENTRIES_MAX);
     acl->count = (int32_t)count;

@@ -11,16 +11,14 @@
  *   ttlMs         of kind ttl
  *   owner         of kind ephemeral, the session; only for information
  *   data          text; null; or instead dataBase64: see print.h
- *   acl           at least one entry
+ *   acl           at least one entry; if it is missing, a new znode gets the ACL of its parent
  *   nextSequence  the number that the next sequential child gets, where it is not 0
  *
  * The first line may be missing in a file made by hand, and then the last may, too; if there is a
  * first line, a missing last one means that the file is incomplete.
  *
  * Facts: a server does not show clients that a znode is a container or has a time to live, so zkcli
- * exports both as persistent (upstream DataNode.copyStat).  The counter behind sequential
- * names is the number of children ever created; a client sees cversion, which counts deletions too,
- * so that cversion + numChildren is twice the counter. */
+ * exports both as persistent (upstream DataNode.copyStat). */
 #ifndef ZK_CLI_EXPORT_H
 #define ZK_CLI_EXPORT_H
 
@@ -50,9 +48,6 @@ typedef struct zk_export_line {
     zk_acl_vector_t acl;
     int32_t next_sequence;
 } zk_export_line_t;
-
-/* The number that the next sequential child of a znode with STAT gets. */
-int32_t zk_cli_next_sequence(const zk_stat_t *stat);
 
 /* Append LINE, with its line end. */
 void zk_export_write(zk_buffer_t *out, const zk_export_line_t *line);

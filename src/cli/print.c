@@ -53,7 +53,7 @@ void zk_cli_print_text(zk_buffer_t *out, zk_str_t text)
     }
 }
 
-static bool is_text(zk_str_t data)
+bool zk_cli_is_text(zk_str_t data)
 {
     size_t size = zk_str_size(data);
     size_t length;
@@ -76,7 +76,7 @@ void zk_cli_print_value(zk_buffer_t *out, zk_str_t data, int32_t bytes_max)
 
     if (zk_str_is_null(data)) {
         zk_buffer_printf(out, "null");
-    } else if (is_text(data)) {
+    } else if (zk_cli_is_text(data)) {
         zk_json_quote(out, zk_str_n(data.data, size));
     } else {
         zk_buffer_printf(out, "base64:");
@@ -90,7 +90,7 @@ void zk_cli_json_data(zk_json_writer_t *json, const char *key, zk_str_t data, bo
 {
     char longer[32];
 
-    if (zk_str_is_null(data) || (!as_bytes && is_text(data))) {
+    if (zk_str_is_null(data) || (!as_bytes && zk_cli_is_text(data))) {
         zk_json_string(json, key, data);
         return;
     }

@@ -33,6 +33,9 @@ zk_time_text_t zk_cli_time(int64_t ms, zk_time_form_t form);
 
 /* ---- text and values ---- */
 
+/* Is DATA UTF-8 without control characters other than tab, line feed and carriage return? */
+bool zk_cli_is_text(zk_str_t data);
+
 /* Append TEXT for a listing: bytes that are not UTF-8, and ASCII's control characters except tab and line feed, as
  * \xNN, also for a pipe.  Null is nothing. */
 void zk_cli_print_text(zk_buffer_t *out, zk_str_t text);
@@ -41,8 +44,7 @@ void zk_cli_print_text(zk_buffer_t *out, zk_str_t text);
  * followed by their number; 0: no limit. */
 void zk_cli_print_value(zk_buffer_t *out, zk_str_t data, int32_t bytes_max);
 
-/* Write DATA as the member KEY if it is null or text, else, or if AS_BYTES, as KEYBase64.  Text is UTF-8 without
- * control characters other than tab, line feed and carriage return. */
+/* Write DATA as the member KEY if it is null or text, else, or if AS_BYTES, as KEYBase64. */
 void zk_cli_json_data(zk_json_writer_t *json, const char *key, zk_str_t data, bool as_bytes);
 
 /* ---- znodes ---- */

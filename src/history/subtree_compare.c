@@ -10,6 +10,7 @@
 
 #include "base/arena.h"
 #include "tree/path.h"
+#include "wire/acl.h"
 #include "wire/code.h"
 #include "wire/codec.h"
 #include "wire/opcode.h"
@@ -111,36 +112,8 @@ static void on_data(void *baton, size_t i, int32_t code, zk_str_t body)
         item->is_ephemeral_now = answer.stat.ephemeral_owner != 0;
         item->version = answer.stat.version;
         item->mzxid = answer.stat.mzxid;
-        /* Clients see twice the number of creations, less the present children. */
-        item->counter = (answer.stat.cversion + answer.stat.num_children) / 2;
+        item->counter = zk_stat_next_sequence(&answer.stat);
     }
-}
-
-/* A server shows the hash of a password as "x" to those who may not administer the znode. */
-static bool is_same_id(const zk_id_t *was, const zk_id_t *is)
-{
-    size_t known = zk_str_size(is->id) - 1;
-
-    if (!zk_str_equal(was->scheme, is->scheme))
-        return false;
-    if (zk_str_equal(was->id, is->id))
-        return true;
-    return zk_str_equal_c(is->scheme, "digest") && zk_str_size(is->id) > 2 &&
-           memcmp(is->id.data + known - 1, ":x", 2) == 0 && zk_str_size(was->id) > known &&
-           memcmp(was->id.data, is->id.data, known) == 0;
-}
-
-static bool is_same_acl(const zk_acl_vector_t *was, const zk_acl_vector_t *is)
-{
-    int32_t i;
-
-    if (was->count != is->count)
-        return false;
-    for (i = 0; i < was->count; i++)
-        if (was->items[i].perms != is->items[i].perms ||
-            !is_same_id(&was->items[i].id, &is->items[i].id))
-            return false;
-    return true;
 }
 
 int32_t zk_subtree_perms(const zk_acl_vector_t *acl)
@@ -167,7 +140,7 @@ static void on_acl(void *baton, size_t i, int32_t code, zk_str_t body)
     } else if (!zk_record_decode(&zk_record_get_acl_response, &answer, &reader, compare->arena)) {
         failed(compare, i, ZK_CODE_MARSHALLING_ERROR);
     } else {
-        item->has_other_acl = !is_same_acl(&zk_znode_acl(item->znode)->acl, &answer.acl);
+        item->has_other_acl = !zk_acl_matches(&zk_znode_acl(item->znode)->acl, &answer.acl);
         item->perms = zk_subtree_perms(&answer.acl);
         item->aversion = answer.stat.aversion;
     }

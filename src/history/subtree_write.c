@@ -50,30 +50,15 @@ static void note_response(writer_t *writer, size_t item, int32_t code)
     }
 }
 
-/* Find the operation that made a multi fail: the others have RuntimeInconsistency or Ok. */
-static int32_t find_failure(zk_str_t body, size_t *operation)
-{
-    zk_reader_t reader = zk_reader(body.data, zk_str_size(body));
-    zk_multi_header_t header;
-
-    for (size_t i = 0; zk_record_decode(&zk_record_multi_header, &header, &reader, NULL) && !header.done; i++) {
-        (void)zk_read_int(&reader); /* the code again */
-        if (header.err == ZK_CODE_OK || header.err == ZK_CODE_RUNTIME_INCONSISTENCY)
-            continue;
-        *operation = i;
-        return header.err;
-    }
-    return ZK_CODE_OK;
-}
-
 static void on_multi(void *baton, size_t operation, int32_t code, zk_str_t body)
 {
     writer_t *writer = baton;
     size_t owner;
 
-    if (code == ZK_CODE_OK && zk_str_size(body) >= 4 &&
-        zk_get_u32((const uint8_t *)body.data) == UINT32_MAX) /* an error comes first */
-        code = find_failure(body, &operation);
+    if (code == ZK_CODE_OK)
+        code = zk_multi_failure(body, &operation);
+    if (operation >= zk_buffer_size(&writer->owners) / sizeof(owner))
+        operation = 0;
     memcpy(&owner, zk_buffer_bytes(&writer->owners) + operation * sizeof(owner), sizeof(owner));
     note_response(writer, owner, code);
 }

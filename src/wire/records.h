@@ -50,4 +50,11 @@ typedef struct zk_record_desc zk_record_desc_t;
 #undef ZK_F_VECTOR
 #undef ZK_END
 
+/* The number that the next sequential child of a znode gets, which is that of the children ever created.  The cversion
+ * in the STAT that clients see counts deletions too. */
+static inline int32_t zk_stat_next_sequence(const zk_stat_t *stat)
+{
+    return (int32_t)(((uint32_t)stat->cversion + (uint32_t)stat->num_children) / 2);
+}
+
 #endif

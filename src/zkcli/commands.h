@@ -36,6 +36,7 @@ zk_cli_run_fn_t zk_cli_run_add_auth, zk_cli_run_add_watch, zk_cli_run_backup, zk
     zk_cli_run_quit, zk_cli_run_reconfig, zk_cli_run_redo, zk_cli_run_remove_watches, zk_cli_run_set,
     zk_cli_run_set_acl, zk_cli_run_set_quota, zk_cli_run_stat, zk_cli_run_sync, zk_cli_run_tree, zk_cli_run_version,
     zk_cli_run_watch, zk_cli_run_whoami;
+zk_cli_run_fn_t zk_cli_run_cp, zk_cli_run_mv;
 zk_cli_run_fn_t zk_cli_run_backup_job, zk_cli_run_fetch_backup, zk_cli_run_list_backups;
 zk_cli_run_fn_t zk_cli_run_elect, zk_cli_run_lock;
 zk_cli_run_fn_t zk_cli_run_du, zk_cli_run_kick, zk_cli_run_locks, zk_cli_run_sessions, zk_cli_run_top;

@@ -16,6 +16,7 @@ enum {
     ZK_CLI_USAGE = 2,
     ZK_CLI_UNKNOWN = 127,
     ZK_CLI_INTERRUPTED = 130,
+    ZK_CLI_DIFFERS = 20, /* import --diff has found changes */
     /* With -q only. */
     ZK_CLI_NO_CONNECTION = 3,   /* nothing was sent */
     ZK_CLI_CONNECTION_LOST = 4, /* a write may have been done */

@@ -49,7 +49,7 @@ static const zk_syntax_t *command_syntax(int index)
 static const zk_command_group_t groups[] = {
     {"Read znodes", "ls,get,stat,tree,find,history,getAllChildrenNumber,getEphemerals,sync", false},
     {"Change znodes", "create,set,delete,deleteall", false},
-    {"Back up and copy", "backup,backup-job,list-backups,fetch-backup,export,import", false},
+    {"Back up and copy", "backup,backup-job,list-backups,fetch-backup,export,import,cp,mv", false},
     {"Diagnose clients", "top,sessions,du,locks,kick", false},
     {"Access control", "getAcl,setAcl,addauth,whoami", false},
     {"Watches", "watch,addWatch,removewatches,printwatches", false},

@@ -17,6 +17,13 @@
 
 /* ---- messages ---- */
 
+size_t zk_cli_request_bytes_max(const zk_shell_t *shell)
+{
+    int32_t bytes = shell->connector.properties.frame_bytes_max;
+
+    return (size_t)(bytes > 0 ? bytes : ZK_CLI_REQUEST_BYTES_USUAL);
+}
+
 int zk_cli_usage(zk_shell_t *shell, const char *name)
 {
     zk_cli_print_command_usage(&shell->err, zk_cli_find_command(name), shell->scratch);

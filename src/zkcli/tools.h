@@ -18,6 +18,9 @@
 /* The longest request of a server with the default jute.maxbuffer. */
 enum { ZK_CLI_REQUEST_BYTES_USUAL = 0xfffff };
 
+/* The longest request that the servers are assumed to accept: this client's jute.maxbuffer. */
+size_t zk_cli_request_bytes_max(const zk_shell_t *shell);
+
 /* Show the usage of command NAME; returns the exit code of a failure. */
 int zk_cli_usage(zk_shell_t *shell, const char *name);
 

@@ -70,6 +70,7 @@ def test_counters_of_sequential_names_are_kept(cli):
     znodes[0]['nextSequence'] = 5000000
     _, err = cli.run('import', '-s', cli.write('far', *znodes), code=1)
     assert '-g 4997653 would be needed' in err
+    cli.run('import', '-s', '-g', '0', cli.path('far'))
     assert cli.run('create', '-s', cli.root + '/q-', 'x')[1] == 'Created %s/q-0000002347\n' % cli.root
 
 
@@ -83,7 +84,7 @@ def test_existing_znodes_are_refused_skipped_or_overwritten(cli):
     _, err = cli.run('import', '-s', cli.path('e'))
     assert '1 znodes created, 8 left as they were' in err
     assert cli.data(cli.root + '/text') == 'changed'
-    cli.run('import', '-o', cli.path('e'))
+    cli.run('import', '--set-acls', cli.path('e'))
     assert tree_of(cli, cli.root) == before
     _, err = cli.run('import', '-o', '-s', cli.path('e'), code=1)
     assert err == 'import: -s and -o exclude each other\n'
@@ -126,7 +127,8 @@ DAMAGES = {
     'data-twice': (dict(CHILD, dataBase64='eA=='), 'either data or dataBase64'),
     'no-data': ({'path': 'ROOT/a', 'acl': OPEN}, 'either data or dataBase64'),
     'not-base64': ({'path': 'ROOT/a', 'dataBase64': '!', 'acl': OPEN}, 'not base64'),
-    'no-acl': ({'path': 'ROOT/a', 'data': 'x'}, 'acl is missing'),
+    'repeated-path': (dict(CHILD, path='ROOT'), 'occurs twice'),
+    'missing-parent': (dict(CHILD, path='ROOT/a/b'), 'Node does not exist'),
     'empty-acl': (dict(CHILD, acl=[]), 'acl has no entry'),
     'unknown-permission': (dict(CHILD, acl=[dict(OPEN[0], perms='z')]), 'letters cdrwa'),
     'no-slash': (dict(CHILD, path='a'), 'Path must start with /'),
@@ -143,6 +145,7 @@ DAMAGES = {
 @pytest.mark.parametrize('bad, sentence', DAMAGES.values(), ids=DAMAGES)
 def test_a_damaged_file_imports_nothing(cli, bad, sentence):
     _, err = cli.run('import', cli.write('bad', dict(CHILD, path=cli.root), with_root(cli, bad)), code=1)
+    assert sentence in cli.run('import', '-n', cli.path('bad'), code=1)[1]
     assert sentence in err and 'bad line 2' in err and 'nothing was imported' in err
     cli.run('stat', cli.root, code=1)
 
@@ -161,12 +164,12 @@ def test_a_file_from_an_editor_of_windows_is_checked_without_importing(cli):
     cli.run('stat', cli.root, code=1)
 
 
-def test_a_bad_line_of_standard_input_is_not_used(cli):
+def test_a_bad_line_of_standard_input_imports_nothing(cli):
     good = {'path': cli.root, 'data': 'x', 'acl': OPEN}
-    data = json.dumps(good).encode() + b'\n{"path":"%s/a","data":"x"}\n' % cli.root.encode()
+    data = json.dumps(good).encode() + b'\n{"path":"%s/a"}\n' % cli.root.encode()
     _, err = cli.run('import', '-', input=data, code=1)
-    assert 'standard input line 2: ' in err and 'stopped; 1 znodes created' in err
-    assert cli.json('ls', '--json', cli.root)['children'] == []
+    assert 'standard input line 2: ' in err and 'nothing was imported' in err
+    cli.run('stat', cli.root, code=1)
 
 
 def test_unreadable_znodes_are_not_exported(cli):

@@ -72,8 +72,8 @@ def import_slowly(kind, build, *prefix):
 
 def test_progress_is_shown_and_erased(kind, build):
     shown = import_slowly(kind, build)
-    last = list(re.finditer(rb'import: (1 lines|raising a counter, \d+ of 6000)', shown))[-1]
-    assert re.match(rb'\r {%d}\r[^\r]*znodes created\r\n' % len(last[0]), shown[last.end():])
+    last = list(re.finditer(rb'import: writing, 1 znodes', shown))[-1]
+    assert re.match(rb'\r {%d}\rcreate /t' % len(last[0]), shown[last.end():])
 
 
 def test_progress_is_not_sent_to_a_file(kind, build, folder):
@@ -92,7 +92,7 @@ def test_ctrl_c_ends_the_command_and_not_the_program(cli):
 
 
 SENTENCES = {
-    'export': b'export [-k] path [file]', 'import': b'import [-s|-o]', 'find': b'find [-name glob]',
+    'export': b'export [-k] path [file|directory/]', 'import': b'import [-s|-o]', 'find': b'find [-name glob]',
     'watch': b'watch [-d]', 'tree /a /b': b'tree [-d depth]', 'tree -d x': b'-d must be a number',
     'watch -n 0 /': b'-n must be', 'watch -t x /': b'-t must be', 'find x': b'Path must start with /',
     'export /a/': b'Path must not end', 'import -q x': b'Unrecognized option: -q'}

@@ -6,6 +6,7 @@
 #include "zkcli/shell/lines.h"
 
 #include <string.h>
+#include <apr_strings.h>
 
 #include "base/plat.h"
 #include "client/client.h"
@@ -14,6 +15,7 @@ enum {
     CHUNK_BYTES = 64 * 1024,
     CHUNKS_MAX = 16,
     LINE_BYTES_MAX = 64 * 1024 * 1024, /* far more than a server accepts */
+    SPOOL_BYTES_MAX = 8 * 1024 * 1024, /* in memory */
     STEP_MS = 100
 };
 
@@ -156,6 +158,8 @@ bool zk_cli_lines_next(zk_cli_lines_t *lines, zk_str_t *line)
             *line = zk_str_n((const char *)bytes, length);
             lines->taken = length + (end != NULL ? 1 : 0);
             lines->number++;
+            if (lines->copies)
+                zk_cli_lines_spool(lines, bytes, lines->taken);
             return true;
         }
         if (lines->has_ended)
@@ -179,22 +183,73 @@ apr_status_t zk_cli_lines_read_all(zk_cli_lines_t *lines, size_t bytes_max)
     return zk_buffer_size(&lines->buffer) > bytes_max ? APR_ENOSPC : lines->rv;
 }
 
-apr_status_t zk_cli_lines_rewind(zk_cli_lines_t *lines)
+void zk_cli_lines_allow_rewind(zk_cli_lines_t *lines)
+{
+    apr_finfo_t info;
+
+    lines->copies = lines->file == NULL || apr_file_info_get(&info, APR_FINFO_TYPE, lines->file) != APR_SUCCESS ||
+                    info.filetype != APR_REG;
+}
+
+/* Move the spool to its file.  That has no name, so it cannot outlive the process. */
+static void spill(zk_cli_lines_t *lines)
+{
+    apr_pool_t *pool = lines->shell->scratch;
+    apr_status_t rv = lines->rv;
+    const char *directory;
+
+    if (rv == APR_SUCCESS && lines->spool_file == NULL && (rv = apr_temp_dir_get(&directory, pool)) == APR_SUCCESS) {
+        char *path = apr_pstrcat(pool, directory, "/zkcli-XXXXXX", NULL);
+
+        rv = apr_file_mktemp(&lines->spool_file, path,
+                             APR_FOPEN_CREATE | APR_FOPEN_EXCL | APR_FOPEN_READ | APR_FOPEN_WRITE | APR_FOPEN_BINARY,
+                             pool);
+        if (rv == APR_SUCCESS)
+            (void)apr_file_remove(path, pool);
+    }
+    if (rv == APR_SUCCESS && zk_buffer_size(&lines->spool) > 0)
+        rv = apr_file_write_full(lines->spool_file, zk_buffer_bytes(&lines->spool), zk_buffer_size(&lines->spool),
+                                 NULL);
+    lines->is_spool_broken |= rv != lines->rv;
+    lines->rv = rv;
+    zk_buffer_clear(&lines->spool);
+}
+
+void zk_cli_lines_spool(zk_cli_lines_t *lines, const void *bytes, size_t size)
+{
+    zk_buffer_append(&lines->spool, bytes, size);
+    if (zk_buffer_size(&lines->spool) > SPOOL_BYTES_MAX)
+        spill(lines);
+}
+
+void zk_cli_lines_rewind(zk_cli_lines_t *lines)
 {
     apr_off_t start = 0;
 
-    ZK_ASSERT(lines->file != NULL);
-    zk_buffer_clear(&lines->buffer);
+    if (lines->spool_file != NULL)
+        spill(lines);
+    if (lines->copies && lines->file != NULL)
+        apr_file_close(lines->file);
+    if (lines->copies || lines->file == NULL)
+        lines->file = lines->spool_file;
+    lines->chunks = NULL;
+    lines->copies = false;
     lines->taken = 0;
-    lines->has_ended = false;
     lines->number = 0;
     lines->transcoder = (zk_transcoder_t){0};
-    return apr_file_seek(lines->file, APR_SET, &start);
+    lines->has_ended = lines->file == NULL;
+    zk_buffer_clear(&lines->buffer);
+    zk_buffer_append(&lines->buffer, zk_buffer_bytes(&lines->spool), zk_buffer_size(&lines->spool));
+    if (lines->file != NULL && lines->rv == APR_SUCCESS)
+        lines->rv = apr_file_seek(lines->file, APR_SET, &start);
 }
 
 void zk_cli_lines_close(zk_cli_lines_t *lines)
 {
+    if (lines->spool_file != NULL && lines->spool_file != lines->file)
+        apr_file_close(lines->spool_file);
     if (lines->file != NULL)
         apr_file_close(lines->file);
     zk_buffer_free(&lines->buffer);
+    zk_buffer_free(&lines->spool);
 }

@@ -23,6 +23,11 @@ typedef struct zk_cli_lines {
     zk_transcoder_t transcoder;
     apr_status_t rv; /* of reading */
     int64_t number;  /* of the line returned last, from 1 */
+    /* The copy of an input that cannot be read twice: in `spool`, and before that in `spool_file`. */
+    bool copies;
+    bool is_spool_broken; /* `rv` is about the copy */
+    zk_buffer_t spool;
+    apr_file_t *spool_file;
 } zk_cli_lines_t;
 
 /* Open file NAME, or standard input where NAME is NULL.  Memory that outlives the scratch pool
@@ -36,8 +41,14 @@ bool zk_cli_lines_next(zk_cli_lines_t *lines, zk_str_t *line);
 /* Read all of the input into the buffer, instead of line by line; APR_ENOSPC if it has more than BYTES_MAX. */
 apr_status_t zk_cli_lines_read_all(zk_cli_lines_t *lines, size_t bytes_max);
 
-/* Start again at the beginning; for files only. */
-apr_status_t zk_cli_lines_rewind(zk_cli_lines_t *lines);
+/* Before the first line: copy the lines that are returned, unless the input is a file that can be read twice. */
+void zk_cli_lines_allow_rewind(zk_cli_lines_t *lines);
+
+/* Add SIZE BYTES to that copy.  Lines that were never opened return only those, after a rewind. */
+void zk_cli_lines_spool(zk_cli_lines_t *lines, const void *bytes, size_t size);
+
+/* Start again at the beginning.  A failure is in `rv`. */
+void zk_cli_lines_rewind(zk_cli_lines_t *lines);
 
 void zk_cli_lines_close(zk_cli_lines_t *lines);
 

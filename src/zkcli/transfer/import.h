@@ -1,70 +1,133 @@
-/* import.h -- defines the state of an import, shared by import_command.c (reads) and import_send.c
- * (sends). */
+/* import.h -- makes a subtree equal to the lines of an export (cli/export.h), for import, cp and mv.
+ *
+ *   import.c          runs the passes over the input
+ *   import_input.c    reads and validates the lines
+ *   import_compare.c  compares them with the server, and finds the changes
+ *   import_prune.c    finds the znodes that the input lacks
+ *   import_write.c    writes the changes
+ *   import_report.c   prints changes, counts and failures
+ *
+ * The first pass writes nothing.  If it finds no mistake and the changes fit into one request, that request is sent.
+ * Otherwise a second pass compares again, and writes as it goes.  `--diff` prints the changes of the first pass, so it
+ * cannot disagree with a real import. */
 #ifndef ZK_ZKCLI_TRANSFER_IMPORT_H
 #define ZK_ZKCLI_TRANSFER_IMPORT_H
 
-#include <stdbool.h>
-#include <stdint.h>
-#include <apr_tables.h>
-
-#include "base/arena.h"
+#include "base/map.h"
 #include "cli/export.h"
 #include "zkcli/shell/lines.h"
-#include "zkcli/shell/shell.h"
 
-/* A longer line is sent alone: the server may close the connection because of it, which would fail
- * the others. */
-enum { ZK_CLI_IMPORT_LARGE_BYTES = 256 * 1024 };
+#define ZK_IMPORT_MOVE_TOO_LARGE "the move does not fit into one request, so it cannot be atomic: use cp and deleteall"
 
-typedef struct zk_cli_import_item zk_cli_import_item_t;
+typedef enum zk_import_action {
+    ZK_IMPORT_CREATE,
+    ZK_IMPORT_UPDATE,
+    ZK_IMPORT_DELETE,
+    ZK_IMPORT_SET_ACL,
+    ZK_IMPORT_RAISE_COUNTER,
+    ZK_IMPORT_ACTIONS /* also marks an operation that is part of another change */
+} zk_import_action_t;
 
-typedef struct zk_cli_import {
+typedef struct zk_import_change {
+    zk_import_action_t action;
+    int64_t line;           /* 0: none */
+    zk_export_line_t znode; /* as it will be; `next_sequence` is the increase of the counter */
+    int32_t version;        /* of the data or the ACL that was compared */
+    zk_str_t old_data;      /* only with `only_shows` */
+    zk_acl_vector_t old_acl;
+} zk_import_change_t;
+
+typedef struct zk_import_removal {
+    zk_str_t path;
+    int32_t version;
+} zk_import_removal_t;
+
+typedef struct zk_import {
+    /* Set by the command. */
     zk_shell_t *shell;
-    const char *name; /* of the file, for messages */
-    zk_cli_lines_t lines;
-    zk_arena_t *arena; /* of one line */
-    bool skips;
-    bool overwrites;
-    bool takes_ephemerals;
+    const char *command;
+    bool is_import;       /* not cp or mv */
+    const char *name;     /* of the input */
+    const char *success;  /* begins the last message */
+    const char *target;   /* replaces `root`; NULL: the same path */
+    zk_cli_lines_t lines; /* open; closed by zk_import_run */
+    bool is_generated;    /* the user has never seen the lines, so their numbers mean nothing */
+    bool skips, overwrites, sets_acls, prunes, takes_ephemerals, makes_parents;
+    bool only_checks, only_shows, as_json;
     int32_t gap_max;
+    zk_acl_vector_t default_acl;        /* no entries: that of the parent */
+    const apr_array_header_t *removals; /* of mv, parents first: deleted in the same, single request; or NULL */
 
-    /* position in the lines */
-    const char *target; /* replaces ROOT; NULL: the same path */
-    const char *root;   /* NULL before the first znode */
-    bool has_first;
-    bool has_last;
+    /* The position in the input. */
+    const char *root; /* NULL before the first line */
+    bool has_first, has_last;
     int64_t znodes;
 
-    /* requests and their results */
-    zk_cli_import_item_t *lost; /* its connection was lost: to be sent again in two requests; or
-                                 * NULL */
-    int waiting;
-    size_t waiting_bytes;
-    int64_t created;
-    int64_t overwritten;
-    int64_t skipped;
-    int64_t ephemerals;
-    apr_array_header_t *open;   /* of open_znode_t */
-    apr_array_header_t *raises; /* of raise_t */
+    /* The pass that runs. */
+    zk_map64_t known;  /* the znodes of the input and their ancestors, by the hash of the path */
+    uint64_t seed;     /* of that hash */
+    zk_arena_t *arena; /* of ACLs and paths */
+    bool has_root;     /* the root is in the input, and exists */
+    bool streams;      /* it is the second one */
+    bool is_too_large; /* for one request */
+    struct zk_import_writer *writer;
+    int64_t changes[ZK_IMPORT_ACTIONS], unchanged, kept_acls, ephemerals;
 
-    /* the failure with the lowest line */
+    /* The first failure. */
     bool has_failed;
-    int64_t failed_line;
     int32_t failed_code;
-    const char *failed_path;
-    zk_note_t note;
-} zk_cli_import_t;
+    int64_t in_doubt; /* changes whose responses were lost */
+} zk_import_t;
 
-/* Record the failure of LINE with CODE at PATH, unless an earlier line failed. */
-void zk_cli_import_fail(zk_cli_import_t *import, int64_t line, int32_t code, const char *path);
+/* Take the option -g of ARGUMENTS.  False after printing an error. */
+bool zk_import_take_gap(zk_import_t *import, const zk_arguments_t *arguments);
 
-/* Send the requests that create the znode of DUMP, whose text is LINE, at PATH; the answers are
- * counted in IMPORT. */
-void zk_cli_import_send(zk_cli_import_t *import, const zk_export_line_t *dump, const char *path,
-                        zk_str_t line);
+/* Returns the exit code. */
+int zk_import_run(zk_import_t *import);
 
-/* Send again a request that was lost with its connection and may have been longer than the server
- * accepts.  Not from a callback. */
-void zk_cli_import_resend(zk_cli_import_t *import);
+/* ---- import_input.c ---- */
+
+/* The path to which the root is imported. */
+const char *zk_import_target(const zk_import_t *import);
+
+/* Read the next znode into ARENA, with the path that it gets.  False at the end, and after a failure. */
+bool zk_import_next(zk_import_t *import, zk_export_line_t *znode, zk_arena_t *arena);
+
+/* ---- import_compare.c, import_prune.c ---- */
+
+/* Read all of the input, and pass each difference to zk_import_write. */
+void zk_import_compare(zk_import_t *import);
+
+/* Is PATH in the input, or above one of its znodes? */
+bool zk_import_knows(const zk_import_t *import, zk_str_t path);
+
+/* Pass each znode that the input lacks to zk_import_write, children first. */
+void zk_import_prune(zk_import_t *import);
+
+/* ---- import_write.c ---- */
+
+void zk_import_writer_create(zk_import_t *import);
+void zk_import_writer_destroy(zk_import_t *import);
+
+/* Add CHANGE to the next request.  Its ACL must be in the arena of IMPORT. */
+void zk_import_write(zk_import_t *import, const zk_import_change_t *change);
+
+/* Ask the server whether it will accept the ACLs that no multi checks before the first write. */
+void zk_import_check_acls(zk_import_t *import);
+
+/* Send the last request, and then change the ACLs. */
+void zk_import_commit(zk_import_t *import);
+
+/* ---- import_report.c ---- */
+
+/* Count and print CHANGE, which was written or is only shown. */
+void zk_import_report(zk_import_t *import, const zk_import_change_t *change);
+
+/* Record and print the first failure: a mistake in LINE, or the response CODE for its PATH. */
+void zk_import_reject(zk_import_t *import, int64_t line, const char *format, ...) ZK_PRINTF(3, 4);
+void zk_import_fail(zk_import_t *import, int64_t line, int32_t code, zk_str_t path);
+
+/* Print the counts, and return the exit code. */
+int zk_import_finish(zk_import_t *import);
 
 #endif

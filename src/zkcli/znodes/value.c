@@ -91,8 +91,7 @@ static bool take_file(zk_shell_t *shell, const char *word, bool is_base64, zk_st
     const char *name = strcmp(word, "-") != 0 ? word : NULL;
     const char *shown = name != NULL ? apr_pstrcat(shell->scratch, "'", name, "'", NULL) : "standard input";
     const char *obstacle = find_obstacle(shell, name);
-    int32_t allowed = shell->connector.properties.frame_bytes_max;
-    size_t bytes_max = (size_t)(allowed > 0 ? allowed : ZK_CLI_REQUEST_BYTES_USUAL);
+    size_t bytes_max = zk_cli_request_bytes_max(shell);
     size_t file_bytes_max = is_base64 && bytes_max < INT32_MAX / 2 ? 2 * bytes_max : bytes_max;
     zk_note_t note;
     apr_status_t rv;

@@ -196,7 +196,7 @@ static void wrong_arguments_print_the_usage_of_the_command(void)
         {"reconfig -file x -members y", 1,
          "Can't use -file and -members together (conflicting non-incremental modes)\n"},
         {"export", 1,
-         "export: PATH is missing\nexport [-k] path [file]\n  -k  keep going: skip unreadable znodes\n"},
+         "export: PATH is missing\nexport [-k] path [file|directory/]\n  -k  keep going: skip unreadable znodes\n"},
         {"export /a/", 1, "Path must not end with / character\n"},
         {"import -", 1, "import: standard input holds the commands; name a file\n"},
         {"import -s -o x", 1, "import: -s and -o exclude each other\n"},

@@ -80,7 +80,8 @@ static void a_file_is_read_line_by_line(void)
         CU_ASSERT_EQUAL(lines.number, 4);
         CU_ASSERT_FALSE(zk_cli_lines_next(&lines, &line));
         CU_ASSERT_EQUAL(lines.rv, APR_SUCCESS);
-        CU_ASSERT_EQUAL(zk_cli_lines_rewind(&lines), APR_SUCCESS);
+        zk_cli_lines_rewind(&lines);
+        CU_ASSERT_EQUAL(lines.rv, APR_SUCCESS);
     }
     zk_cli_lines_close(&lines);
 }

@@ -1,0 +1,15 @@
+/* acl.h -- compares ACLs as a server shows them.
+ *
+ * A server shows the hash of each password as "x" to a client that may not administer the znode. */
+#ifndef ZK_WIRE_ACL_H
+#define ZK_WIRE_ACL_H
+
+#include "wire/records.h"
+
+/* Does SHOWN lack a hash?  Writing such an ACL would lock out the users of that password. */
+bool zk_acl_is_masked(const zk_acl_vector_t *shown);
+
+/* Is SHOWN equal to WANTED, as far as it tells? */
+bool zk_acl_matches(const zk_acl_vector_t *wanted, const zk_acl_vector_t *shown);
+
+#endif

@@ -1,0 +1,82 @@
+/* copy_commands.c -- copies or moves a subtree with its ACLs, as an export that is imported at once: cp and mv. */
+#include <apr_strings.h>
+
+#include "wire/code.h"
+#include "zkcli/commands.h"
+#include "zkcli/tools.h"
+#include "zkcli/transfer/export_walk.h"
+#include "zkcli/transfer/import.h"
+
+typedef struct subtree_copy {
+    zk_import_t import;
+    zk_buffer_t line;
+    apr_array_header_t *removals; /* NULL for cp */
+    size_t bytes;
+} subtree_copy_t;
+
+static bool take_znode(void *baton, const zk_export_line_t *line, const zk_stat_t *stat)
+{
+    subtree_copy_t *copy = baton;
+    zk_import_t *import = &copy->import;
+    zk_shell_t *shell = import->shell;
+
+    if (line->kind == ZK_CLI_KIND_EPHEMERAL && (copy->removals != NULL || zk_str_equal_c(line->path, import->name))) {
+        zk_import_reject(import, 0, "%s is ephemeral, and belongs to the session that created it", line->path.data);
+        return false;
+    }
+    if (copy->removals != NULL) {
+        APR_ARRAY_PUSH(copy->removals, zk_import_removal_t) =
+            (zk_import_removal_t){zk_str(apr_pstrdup(shell->scratch, line->path.data)), stat->version};
+        copy->bytes += zk_str_size(line->path) + zk_str_size(line->data);
+        if (copy->bytes > zk_cli_request_bytes_max(shell)) {
+            zk_import_reject(import, 0, ZK_IMPORT_MOVE_TOO_LARGE);
+            return false;
+        }
+    }
+    zk_buffer_clear(&copy->line);
+    zk_export_write(&copy->line, line);
+    zk_cli_lines_spool(&import->lines, zk_buffer_bytes(&copy->line), zk_buffer_size(&copy->line));
+    return true;
+}
+
+static int copy_subtree(zk_shell_t *shell, const zk_arguments_t *arguments, bool moves)
+{
+    const char *from = arguments->words[0], *to = arguments->words[1];
+    subtree_copy_t copy = {.import = {.shell = shell,
+                                      .command = moves ? "mv" : "cp",
+                                      .success = moves ? "Moved" : "Copied",
+                                      .name = from,
+                                      .target = to,
+                                      .lines.shell = shell,
+                                      .is_generated = true,
+                                      .makes_parents = zk_arguments_has(arguments, "p")}};
+    zk_export_walk_t walk = {.shell = shell, .command = copy.import.command, .root = from};
+    bool is_read;
+
+    if (!zk_cli_path_is_valid(shell, from, false) || !zk_cli_path_is_valid(shell, to, false) ||
+        !zk_import_take_gap(&copy.import, arguments))
+        return ZK_CLI_FAILED;
+    if (to[1] == '\0')
+        return zk_cli_finish(shell, ZK_CODE_NODE_EXISTS, to);
+    if (moves && zk_cli_is_below(zk_str(to), zk_str(from)))
+        return zk_cli_refuse(shell, "mv: a subtree cannot be moved into itself");
+    if (moves)
+        copy.import.removals = copy.removals = apr_array_make(shell->scratch, 16, sizeof(zk_import_removal_t));
+    is_read = zk_export_walk(&walk, take_znode, &copy);
+    zk_buffer_free(&copy.line);
+    zk_cli_lines_rewind(&copy.import.lines);
+    if (is_read)
+        return zk_import_run(&copy.import);
+    zk_cli_lines_close(&copy.import.lines);
+    return ZK_CLI_FAILED;
+}
+
+int zk_cli_run_cp(zk_shell_t *shell, const zk_arguments_t *arguments)
+{
+    return copy_subtree(shell, arguments, false);
+}
+
+int zk_cli_run_mv(zk_shell_t *shell, const zk_arguments_t *arguments)
+{
+    return copy_subtree(shell, arguments, true);
+}

@@ -1,0 +1,41 @@
+/* directory.h -- stores a subtree as a directory with one file for each value, and reads it again.
+ *
+ * A znode with data and without children is a file.  Any other znode is a directory, whose file ZK_CLI_VALUE_FILE has
+ * the data, unless that is null.  Names that begin with a dot belong to other programs, such as git.  Links below the
+ * top directory are never followed. */
+#ifndef ZK_ZKCLI_TRANSFER_DIRECTORY_H
+#define ZK_ZKCLI_TRANSFER_DIRECTORY_H
+
+#include "zkcli/shell/lines.h"
+#include "zkcli/transfer/export_walk.h"
+
+#define ZK_CLI_VALUE_FILE "_value"
+#define ZK_CLI_EXPORT_MARKER ".paddock-export" /* an export may replace the files of this directory */
+
+/* ---- file_names.c ---- */
+
+/* Append the file name for the znode NAME, which is valid on every system.  A long name becomes several, separated by
+ * slashes. */
+void zk_cli_encode_name(zk_buffer_t *out, zk_str_t name);
+
+/* Append the znode name that FILE stands for.  Returns whether it is complete; otherwise the names in the directory
+ * FILE continue it. */
+bool zk_cli_decode_name(zk_buffer_t *out, const char *file);
+
+/* ---- directory_read.c ---- */
+
+bool zk_cli_is_directory(const char *path, apr_pool_t *scratch);
+
+/* The type of PATH itself, also if it is a link. */
+apr_status_t zk_cli_file_type(apr_filetype_e *type, const char *path, apr_pool_t *scratch, zk_note_t *note);
+
+/* Make LINES return the content of the directory PATH as an export of "/".  With NEEDS_CONTENT, an empty directory is
+ * an error. */
+apr_status_t zk_cli_directory_read(zk_cli_lines_t *lines, const char *path, bool needs_content, zk_note_t *note);
+
+/* ---- directory_write.c ---- */
+
+/* Replace the content of the directory PATH by the subtree of WALK.  Returns the exit code. */
+int zk_cli_directory_write(zk_export_walk_t *walk, const char *path);
+
+#endif

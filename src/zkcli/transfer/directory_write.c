@@ -1,0 +1,212 @@
+/* directory_write.c -- writes a subtree as a directory with one file for each value.
+ *
+ * All files are first created in a hidden directory inside the target, where no name can exist twice.  So a failure,
+ * or two names that the file system cannot tell apart, leave the target as it was.  The files are then moved into
+ * place, and those of znodes that are gone are removed. */
+#include <string.h>
+#include <apr_hash.h>
+#include <apr_strings.h>
+
+#include "base/file.h"
+#include "base/file_in_use.h"
+#include "zkcli/tools.h"
+#include "zkcli/transfer/directory.h"
+
+#define STAGING ZK_CLI_EXPORT_MARKER ".part"
+#define PLACEHOLDER ".gitkeep" /* git stores no empty directory */
+
+enum { FILE_FLAGS = ZK_FILE_UNSYNCED | ZK_FILE_EXCLUSIVE | ZK_FILE_PRIVATE };
+
+typedef struct directory_writer {
+    const char *staging;
+    size_t root_size;
+    apr_hash_t *continuations; /* the directories for long names that exist */
+    apr_pool_t *pool;          /* of the last znode, which waits until the next one shows whether it has children */
+    zk_str_t path, data;
+    apr_status_t rv;
+    zk_note_t note;
+} directory_writer_t;
+
+/* ---- staging ---- */
+
+static apr_status_t make_directory(const char *path, apr_pool_t *pool, zk_note_t *note)
+{
+    apr_status_t rv = apr_dir_make(path, APR_FPROT_UREAD | APR_FPROT_UWRITE | APR_FPROT_UEXECUTE, pool);
+
+    return rv == APR_SUCCESS ? rv : zk_note(note, rv, "cannot create '%s'", path);
+}
+
+/* The file of the last znode.  Creates the directories that its name needs. */
+static const char *place_last(directory_writer_t *writer)
+{
+    const char *name = writer->path.data + writer->root_size;
+    zk_buffer_t text = ZK_BUFFER_INIT;
+    size_t name_at = 0;
+    char *file;
+
+    zk_buffer_printf(&text, "%s", writer->staging);
+    for (size_t size; name[0] != '\0' && name[1] != '\0'; name += 1 + size) {
+        size = strcspn(name + 1, "/");
+        zk_buffer_append(&text, "/", 1);
+        name_at = zk_buffer_size(&text);
+        zk_cli_encode_name(&text, zk_str_n(name + 1, size));
+    }
+    file = apr_pstrmemdup(writer->pool, (const char *)zk_buffer_bytes(&text), zk_buffer_size(&text));
+    zk_buffer_free(&text);
+    for (char *end = file + name_at; name_at > 0 && writer->rv == APR_SUCCESS && (end = strchr(end + 1, '/'));) {
+        const char *directory = apr_pstrmemdup(apr_hash_pool_get(writer->continuations), file, (size_t)(end - file));
+
+        if (apr_hash_get(writer->continuations, directory, APR_HASH_KEY_STRING) == NULL)
+            writer->rv = make_directory(directory, writer->pool, &writer->note);
+        apr_hash_set(writer->continuations, directory, APR_HASH_KEY_STRING, directory);
+    }
+    return file;
+}
+
+static void write_last(directory_writer_t *writer, bool has_children)
+{
+    const char *file = place_last(writer);
+    bool is_root = strcmp(file, writer->staging) == 0, has_data = !zk_str_is_null(writer->data);
+
+    if (writer->rv == APR_SUCCESS && (has_children || is_root || !has_data)) {
+        writer->rv = make_directory(file, writer->pool, &writer->note);
+        file = apr_pstrcat(writer->pool, file, has_data ? "/" ZK_CLI_VALUE_FILE : "/" PLACEHOLDER, NULL);
+    }
+    if (writer->rv == APR_SUCCESS && (has_data || !(has_children || is_root)))
+        writer->rv = zk_file_write(file, has_data ? writer->data : zk_str(""), FILE_FLAGS, writer->pool, &writer->note);
+    if (APR_STATUS_IS_EEXIST(writer->rv))
+        zk_note(&writer->note, APR_SUCCESS,
+                "this file system cannot tell the name of %s from that of another znode; export to a file instead",
+                writer->path.data);
+    apr_pool_clear(writer->pool);
+}
+
+static bool take_znode(void *baton, const zk_export_line_t *line, const zk_stat_t *stat)
+{
+    directory_writer_t *writer = baton;
+
+    (void)stat;
+    if (writer->path.data != NULL)
+        write_last(writer, zk_cli_is_below(line->path, writer->path));
+    writer->path = zk_str(apr_pstrdup(writer->pool, line->path.data));
+    writer->data = line->data;
+    if (line->data.length > 0)
+        writer->data.data = apr_pmemdup(writer->pool, line->data.data, zk_str_size(line->data));
+    return writer->rv == APR_SUCCESS;
+}
+
+/* ---- moving into place ---- */
+
+static bool is_ours(const char *name)
+{
+    return name[0] != '.' || strcmp(name, PLACEHOLDER) == 0;
+}
+
+static apr_status_t merge(const char *from, const char *to, apr_pool_t *pool, zk_note_t *note);
+
+/* Remove PATH, which may be missing.  A directory with another program's files is an error. */
+static apr_status_t remove_entry(const char *path, apr_pool_t *pool, zk_note_t *note)
+{
+    apr_filetype_e type;
+    apr_status_t rv = zk_cli_file_type(&type, path, pool, note);
+
+    if (rv == APR_SUCCESS && type == APR_DIR)
+        rv = merge(NULL, path, pool, note);
+    if (rv != APR_SUCCESS || type == APR_NOFILE)
+        return rv;
+    rv = type == APR_DIR ? apr_dir_remove(path, pool) : zk_file_remove(path, pool);
+    if (rv != APR_SUCCESS && type == APR_LNK) /* Windows: a link to a directory */
+        rv = apr_dir_remove(path, pool);
+    return rv == APR_SUCCESS ? rv : zk_note(note, rv, "cannot remove '%s'", path);
+}
+
+static apr_status_t move_entry(const char *from, const char *to, apr_pool_t *pool, zk_note_t *note)
+{
+    apr_filetype_e new_type, old_type = APR_NOFILE;
+    apr_status_t rv = zk_cli_file_type(&new_type, from, pool, note);
+
+    if (rv == APR_SUCCESS)
+        rv = zk_cli_file_type(&old_type, to, pool, note);
+    if (rv == APR_SUCCESS && new_type == APR_DIR && old_type == APR_DIR)
+        return merge(from, to, pool, note);
+    if (rv == APR_SUCCESS && new_type != old_type)
+        rv = remove_entry(to, pool, note);
+    if (rv == APR_SUCCESS && (rv = apr_file_rename(from, to, pool)) != APR_SUCCESS)
+        zk_note(note, rv, "cannot write '%s'", to);
+    return rv;
+}
+
+/* Give the directory TO the entries of FROM, or none if that is NULL.  Old names go first, because a new one may differ
+ * from them only in case. */
+static apr_status_t merge(const char *from, const char *to, apr_pool_t *pool, zk_note_t *note)
+{
+    static const char *const none[] = {NULL};
+    const char *const *fresh = none, *const *old = none;
+    apr_pool_t *scratch;
+    apr_status_t rv = from != NULL ? zk_dir_list(&fresh, from, pool, note) : APR_SUCCESS;
+
+    if (rv == APR_SUCCESS)
+        rv = zk_dir_list(&old, to, pool, note);
+    apr_pool_create_ex(&scratch, pool, zk_pool_abort, NULL);
+    for (const char *const *next = fresh; rv == APR_SUCCESS && *old != NULL; old++, apr_pool_clear(scratch)) {
+        while (*next != NULL && strcmp(*next, *old) < 0)
+            next++;
+        if (is_ours(*old) && (*next == NULL || strcmp(*next, *old) != 0))
+            rv = remove_entry(apr_pstrcat(scratch, to, "/", *old, NULL), scratch, note);
+    }
+    for (; rv == APR_SUCCESS && *fresh != NULL; fresh++, apr_pool_clear(scratch))
+        rv = move_entry(apr_pstrcat(scratch, from, "/", *fresh, NULL), apr_pstrcat(scratch, to, "/", *fresh, NULL),
+                        scratch, note);
+    apr_pool_destroy(scratch);
+    return rv;
+}
+
+/* Create the directory PATH, or check that an export may replace its files. */
+static apr_status_t prepare(const char *path, bool *is_new, apr_pool_t *pool, zk_note_t *note)
+{
+    const char *const *names;
+    bool has_marker = false, has_files = false;
+    apr_status_t rv = zk_dir_list(&names, path, pool, note);
+
+    *is_new = APR_STATUS_IS_ENOENT(rv);
+    if (*is_new)
+        return make_directory(path, pool, note);
+    for (; *names != NULL; names++) {
+        has_marker |= strcmp(*names, ZK_CLI_EXPORT_MARKER) == 0;
+        has_files |= **names != '.';
+    }
+    if (has_files && !has_marker)
+        return zk_note(note, APR_EGENERAL, "'%s' has files that no export has written. To replace them all, create the "
+                                          "file " ZK_CLI_EXPORT_MARKER " there", path);
+    return rv;
+}
+
+int zk_cli_directory_write(zk_export_walk_t *walk, const char *path)
+{
+    static const char marker[] = "zkcli export replaces all files in this directory, except hidden ones.\n";
+    apr_pool_t *pool = walk->shell->scratch;
+    directory_writer_t writer = {.staging = apr_pstrcat(pool, path, "/" STAGING, NULL),
+                                 .root_size = walk->root[1] == '\0' ? 0 : strlen(walk->root),
+                                 .continuations = apr_hash_make(pool)};
+    bool is_new, is_whole = false;
+
+    apr_pool_create_ex(&writer.pool, pool, zk_pool_abort, NULL);
+    writer.rv = prepare(path, &is_new, pool, &writer.note);
+    if (writer.rv == APR_SUCCESS)
+        writer.rv = remove_entry(writer.staging, pool, &writer.note);
+    if (writer.rv == APR_SUCCESS)
+        is_whole = zk_export_walk(walk, take_znode, &writer) && writer.path.data != NULL;
+    if (is_whole)
+        write_last(&writer, false);
+    if (is_whole && writer.rv == APR_SUCCESS)
+        writer.rv = zk_file_write(apr_pstrcat(pool, path, "/" ZK_CLI_EXPORT_MARKER, NULL), zk_str(marker),
+                                  ZK_FILE_UNSYNCED, pool, &writer.note);
+    if (is_whole && writer.rv == APR_SUCCESS)
+        writer.rv = merge(writer.staging, path, pool, &writer.note);
+    (void)remove_entry(writer.staging, pool, NULL);
+    if (is_new)
+        (void)apr_dir_remove(path, pool); /* fails unless it is empty */
+    if (writer.rv != APR_SUCCESS)
+        zk_buffer_printf(&walk->shell->err, "export: %s\n", writer.note.text);
+    return is_whole && writer.rv == APR_SUCCESS ? ZK_CLI_OK : ZK_CLI_FAILED;
+}

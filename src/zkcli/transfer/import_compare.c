@@ -1,0 +1,357 @@
+/* import_compare.c -- compares the input of an import with the server, and finds the changes.
+ *
+ * Znodes are compared in groups: the reads of a group are in flight together, and its changes are then found in the
+ * order of the input.  Nothing is read below a znode that is missing.
+ *
+ * Only a hash of each path is kept, so that a large input needs little memory.  A collision would be reported as a
+ * repeated path, or spare a znode from pruning; the seed is different in the next run.
+ *
+ * A server counts the children ever created under a znode, and names sequential children after that counter.  A client
+ * can raise it only by creating and deleting children. */
+#include <inttypes.h>
+#include <string.h>
+
+#include "base/plat.h"
+#include "client/path.h"
+#include "client/requests.h"
+#include "wire/acl.h"
+#include "wire/code.h"
+#include "wire/opcode.h"
+#include "zkcli/tools.h"
+#include "zkcli/transfer/import.h"
+
+enum { GROUP_ZNODES_MAX = 500, GROUP_BYTES_MAX = 4 * 1024 * 1024, STEP_ZNODES = 100, EPHEMERAL_NOTES_MAX = 10 };
+
+/* What the children of a znode need to know about it.  Znodes with the same ACL share it. */
+typedef struct parent_state {
+    bool is_missing;
+    zk_acl_vector_t acl; /* no entries: unknown */
+} parent_state_t;
+
+/* A znode of the group. */
+typedef struct compared {
+    zk_import_change_t change;
+    bool is_ancestor; /* it has no line of its own */
+    int32_t code;     /* of its reads: OK if it exists */
+    bool has_other_data;
+    zk_stat_t stat; /* that came with its ACL */
+} compared_t;
+
+typedef struct comparison {
+    zk_import_t *import;
+    zk_pipeline_t pipeline;
+    apr_array_header_t *group; /* of compared_t */
+    size_t group_bytes;
+    zk_arena_t *group_arena;
+    zk_map_str_t states;   /* by their encoding */
+    zk_map_str_t counters; /* the numbers that each counter still lacks, by path */
+    zk_buffer_t encoded;
+    parent_state_t unread, left_out; /* the states of znodes of the group, and of ephemerals of the input */
+} comparison_t;
+
+/* ---- states ---- */
+
+static uint64_t hash_of(const zk_import_t *import, zk_str_t path)
+{
+    return zk_hash_bytes(path.data, zk_str_size(path), import->seed);
+}
+
+static parent_state_t *state_of(const zk_import_t *import, zk_str_t path)
+{
+    return path.length > 0 ? zk_map64_get(&import->known, hash_of(import, path)) : NULL;
+}
+
+bool zk_import_knows(const zk_import_t *import, zk_str_t path)
+{
+    return state_of(import, path) != NULL;
+}
+
+/* Empty for "/". */
+static zk_str_t parent_of(zk_str_t path)
+{
+    int32_t length = path.length - 1;
+
+    while (length > 1 && path.data[length] != '/')
+        length--;
+    return zk_str_n(path.data, (size_t)length);
+}
+
+static parent_state_t *share_state(comparison_t *comparison, bool is_missing, zk_acl_vector_t acl)
+{
+    zk_set_acl_request_t record = {zk_str(""), acl, is_missing};
+    zk_arena_t *arena = comparison->import->arena;
+    parent_state_t *state;
+    zk_reader_t reader;
+    zk_str_t key;
+
+    zk_buffer_clear(&comparison->encoded);
+    zk_record_encode(&zk_record_set_acl_request, &record, &comparison->encoded);
+    key = zk_str_n((const char *)zk_buffer_bytes(&comparison->encoded), zk_buffer_size(&comparison->encoded));
+    state = zk_map_str_get(&comparison->states, key);
+    if (state != NULL)
+        return state;
+    reader = zk_reader(zk_arena_copy(arena, key.data, zk_str_size(key)), zk_str_size(key));
+    (void)zk_record_decode(&zk_record_set_acl_request, &record, &reader, arena);
+    state = zk_arena_alloc(arena, sizeof(*state));
+    *state = (parent_state_t){is_missing, record.acl};
+    zk_map_str_set(&comparison->states, key, state);
+    return state;
+}
+
+/* ---- reads ---- */
+
+/* The znode of a response with CODE, after decoding BODY into RECORD; NULL if the read has failed. */
+static compared_t *take_response(comparison_t *comparison, size_t item, int32_t code, zk_str_t body,
+                                 const zk_record_desc_t *desc, void *record)
+{
+    compared_t *znode = &APR_ARRAY_IDX(comparison->group, item, compared_t);
+    zk_reader_t reader = zk_reader(body.data, zk_str_size(body));
+
+    if (code == ZK_CODE_OK && !zk_record_decode(desc, record, &reader, comparison->group_arena))
+        code = ZK_CODE_MARSHALLING_ERROR;
+    if (znode->code == ZK_CODE_OK)
+        znode->code = code;
+    return code == ZK_CODE_OK ? znode : NULL;
+}
+
+static void on_acl(void *baton, size_t item, int32_t code, zk_str_t body)
+{
+    zk_get_acl_response_t response;
+    compared_t *znode = take_response(baton, item, code, body, &zk_record_get_acl_response, &response);
+
+    if (znode == NULL)
+        return;
+    znode->change.old_acl = share_state(baton, false, response.acl)->acl;
+    znode->stat = response.stat;
+}
+
+static void on_data(void *baton, size_t item, int32_t code, zk_str_t body)
+{
+    comparison_t *comparison = baton;
+    zk_get_data_response_t response;
+    compared_t *znode = take_response(comparison, item, code, body, &zk_record_get_data_response, &response);
+
+    if (znode == NULL || zk_str_equal(response.data, znode->change.znode.data))
+        return;
+    znode->has_other_data = true;
+    znode->change.version = response.stat.version;
+    if (comparison->import->only_shows && !zk_str_is_null(response.data))
+        response.data.data = zk_arena_copy(comparison->group_arena, response.data.data, zk_str_size(response.data));
+    znode->change.old_data = comparison->import->only_shows ? response.data : ZK_STR_NULL;
+}
+
+static bool is_inside(const zk_import_t *import, zk_str_t path)
+{
+    return zk_cli_is_below(path, zk_str(zk_import_target(import)));
+}
+
+/* Add LINE to the group, and read its znode. */
+static void add(comparison_t *comparison, const zk_export_line_t *line, bool is_ancestor)
+{
+    zk_import_t *import = comparison->import;
+    const parent_state_t *parent = state_of(import, parent_of(line->path));
+    zk_get_data_request_t data = {
+        zk_client_path_absolute(zk_client_chroot(import->shell->client), line->path, comparison->group_arena), false};
+    zk_get_acl_request_t acl = {data.path};
+    bool is_missing = parent != NULL && parent->is_missing;
+    size_t item = (size_t)comparison->group->nelts;
+
+    zk_map64_set(&import->known, hash_of(import, line->path), &comparison->unread);
+    comparison->group_bytes += zk_str_size(line->path) + zk_str_size(line->data);
+    if (import->only_checks && !(is_ancestor && is_inside(import, line->path)))
+        return;
+    APR_ARRAY_PUSH(comparison->group, compared_t) = (compared_t){
+        .change = {.line = import->lines.number, .znode = *line, .old_data = ZK_STR_NULL},
+        .is_ancestor = is_ancestor,
+        .code = is_missing ? ZK_CODE_NO_NODE : ZK_CODE_OK};
+    if (is_missing)
+        return;
+    zk_pipeline_send(&comparison->pipeline, ZK_OP_GET_ACL, &zk_record_get_acl_request, &acl, on_acl, item);
+    if (import->overwrites && !is_ancestor)
+        zk_pipeline_send(&comparison->pipeline, ZK_OP_GET_DATA, &zk_record_get_data_request, &data, on_data, item);
+}
+
+static void leave_out(comparison_t *comparison, zk_str_t path)
+{
+    zk_import_t *import = comparison->import;
+
+    zk_map64_set(&import->known, hash_of(import, path), &comparison->left_out);
+    if (import->ephemerals++ > EPHEMERAL_NOTES_MAX || import->streams || import->only_checks)
+        return;
+    if (import->ephemerals > EPHEMERAL_NOTES_MAX)
+        zk_buffer_printf(&import->shell->err, "import: more ephemerals are left out (-e makes them persistent)\n");
+    else
+        zk_buffer_printf(&import->shell->err, "import: %s line %" PRId64 ": %.*s is ephemeral and left out\n",
+                         import->name, import->lines.number, (int)path.length, path.data);
+}
+
+/* Add LINE to the group, after those of its ancestors that have not appeared. */
+static void add_line(comparison_t *comparison, const zk_export_line_t *line)
+{
+    zk_import_t *import = comparison->import;
+    zk_str_t path = line->path, above = parent_of(path);
+
+    while (above.length > 0 && !zk_import_knows(import, above))
+        above = parent_of(above);
+    if (zk_import_knows(import, path)) {
+        zk_import_reject(import, import->lines.number, "%.*s occurs twice, or after a znode below it",
+                         (int)path.length, path.data);
+        return;
+    }
+    if (state_of(import, above) == &comparison->left_out) {
+        zk_import_fail(import, import->lines.number, ZK_CODE_NO_CHILDREN_FOR_EPHEMERALS, path);
+        return;
+    }
+    for (int32_t end = above.length + 1; end < path.length; end++)
+        if (end == 1 || path.data[end] == '/')
+            add(comparison, &(zk_export_line_t){.path = zk_str_n(path.data, (size_t)end), .data = ZK_STR_NULL}, true);
+    if (line->kind == ZK_CLI_KIND_EPHEMERAL && !import->takes_ephemerals)
+        leave_out(comparison, path);
+    else
+        add(comparison, line, false);
+}
+
+/* ---- changes ---- */
+
+static void set_lacking(comparison_t *comparison, zk_str_t path, intptr_t numbers)
+{
+    if (numbers > 0 && comparison->import->gap_max > 0)
+        zk_map_str_set(&comparison->counters, path, (void *)numbers);
+    else
+        zk_map_str_remove(&comparison->counters, path);
+}
+
+/* The next two functions return the state of ZNODE after its changes; NULL after a failure. */
+static parent_state_t *create_missing(comparison_t *comparison, compared_t *znode)
+{
+    zk_import_t *import = comparison->import;
+    zk_import_change_t *change = &znode->change;
+    zk_str_t path = change->znode.path, above = parent_of(path);
+    const parent_state_t *parent = state_of(import, above);
+    zk_acl_vector_t acl = change->znode.acl.count > 0 ? change->znode.acl : import->default_acl;
+    parent_state_t *state;
+
+    if (znode->is_ancestor && (!import->makes_parents || parent == NULL)) {
+        zk_import_fail(import, change->line, ZK_CODE_NO_NODE, path);
+        return NULL;
+    }
+    if (import->only_checks)
+        return &comparison->unread;
+    if (acl.count == 0 && (parent == NULL || parent->acl.count == 0 || zk_acl_is_masked(&parent->acl))) {
+        import->failed_code = ZK_CODE_NO_AUTH;
+        zk_import_reject(import, change->line,
+                         "%.*s needs the ACL of its parent, which the server does not show in full: authenticate with "
+                         "the permission a there, or give new znodes an ACL with --default-acl",
+                         (int)path.length, path.data);
+        return NULL;
+    }
+    state = share_state(comparison, true, acl.count > 0 ? acl : parent->acl);
+    change->action = ZK_IMPORT_CREATE;
+    change->znode.acl = state->acl;
+    zk_import_write(import, change);
+    set_lacking(comparison, above, (intptr_t)zk_map_str_get(&comparison->counters, above) - 1);
+    set_lacking(comparison, path, change->znode.next_sequence);
+    return state;
+}
+
+static parent_state_t *update_existing(comparison_t *comparison, compared_t *znode)
+{
+    zk_import_t *import = comparison->import;
+    zk_import_change_t *change = &znode->change;
+    zk_str_t path = change->znode.path;
+    bool has_other_acl =
+        import->overwrites && change->znode.acl.count > 0 && !zk_acl_matches(&change->znode.acl, &change->old_acl);
+    bool sets_acl = has_other_acl && import->sets_acls;
+    parent_state_t *state = share_state(comparison, false, sets_acl ? change->znode.acl : change->old_acl);
+
+    import->has_root |= is_inside(import, path) && !import->only_checks;
+    if (znode->is_ancestor)
+        return state;
+    if (!import->overwrites && !import->skips && path.length > 1) { /* "/" always exists */
+        zk_import_fail(import, change->line, ZK_CODE_NODE_EXISTS, path);
+        return NULL;
+    }
+    import->unchanged += !znode->has_other_data && !sets_acl;
+    import->kept_acls += has_other_acl && !sets_acl;
+    change->znode.acl = state->acl;
+    change->action = ZK_IMPORT_UPDATE;
+    if (znode->has_other_data)
+        zk_import_write(import, change);
+    change->action = ZK_IMPORT_SET_ACL;
+    change->version = znode->stat.aversion;
+    if (sets_acl)
+        zk_import_write(import, change);
+    if (znode->code == ZK_CODE_OK && znode->stat.ephemeral_owner == 0)
+        set_lacking(comparison, path, (intptr_t)change->znode.next_sequence - zk_stat_next_sequence(&znode->stat));
+    return state;
+}
+
+static void finish_group(comparison_t *comparison)
+{
+    zk_import_t *import = comparison->import;
+
+    zk_pipeline_finish(&comparison->pipeline);
+    for (int i = 0; i < comparison->group->nelts && !import->has_failed && !plat_interrupt_seen(); i++) {
+        compared_t *znode = &APR_ARRAY_IDX(comparison->group, i, compared_t);
+        bool needs_data = import->overwrites && !znode->is_ancestor;
+        parent_state_t *state = NULL;
+
+        if (znode->code == ZK_CODE_NO_NODE)
+            state = create_missing(comparison, znode);
+        else if (znode->code == ZK_CODE_OK || (znode->code == ZK_CODE_NO_AUTH && !needs_data))
+            state = update_existing(comparison, znode);
+        else
+            zk_import_fail(import, znode->change.line, znode->code, znode->change.znode.path);
+        if (state != NULL)
+            zk_map64_set(&import->known, hash_of(import, znode->change.znode.path), state);
+    }
+    apr_array_clear(comparison->group);
+    comparison->group_bytes = 0;
+    zk_arena_reset(comparison->group_arena);
+    zk_cli_show_progress(import->shell, "%s: %s %" PRId64 " znodes", import->command,
+                         import->streams ? "writing," : "comparing,", import->znodes);
+}
+
+static void raise_counters(comparison_t *comparison)
+{
+    zk_import_t *import = comparison->import;
+    const zk_map_str_entry_t *counter;
+    uint32_t cursor = 0;
+
+    while (!import->has_failed && (counter = zk_map_str_next(&comparison->counters, &cursor)) != NULL) {
+        zk_import_change_t change = {.action = ZK_IMPORT_RAISE_COUNTER, .znode.path = zk_str(counter->key)};
+
+        change.znode.next_sequence = (int32_t)(intptr_t)counter->value;
+        if (change.znode.next_sequence > import->gap_max)
+            zk_import_reject(import, 0, "the counter of sequential names of %s is far behind: -g %" PRId32
+                             " would be needed to raise it, and -g 0 leaves all counters alone",
+                             counter->key, change.znode.next_sequence);
+        else
+            zk_import_write(import, &change);
+    }
+}
+
+void zk_import_compare(zk_import_t *import)
+{
+    comparison_t comparison = {
+        .import = import,
+        .pipeline = {.channel = zk_client_channel(import->shell->client), .baton = &comparison},
+        .group = apr_array_make(import->shell->scratch, GROUP_ZNODES_MAX, sizeof(compared_t)),
+        .group_arena = zk_arena_create()};
+    zk_export_line_t line;
+
+    while (zk_import_next(import, &line, comparison.group_arena)) {
+        add_line(&comparison, &line);
+        if (import->znodes % STEP_ZNODES == 0) /* the server works meanwhile, and the session stays alive */
+            zk_client_step(import->shell->client, 0);
+        if (import->znodes % GROUP_ZNODES_MAX == 0 || comparison.group_bytes >= GROUP_BYTES_MAX)
+            finish_group(&comparison);
+    }
+    finish_group(&comparison);
+    if (!plat_interrupt_seen())
+        raise_counters(&comparison);
+    zk_arena_destroy(comparison.group_arena);
+    zk_map_str_free(&comparison.states);
+    zk_map_str_free(&comparison.counters);
+    zk_buffer_free(&comparison.encoded);
+}

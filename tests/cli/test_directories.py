@@ -1,0 +1,104 @@
+"""Tests `export` and `import` of zkcli with a directory that has one file for each value."""
+
+import os
+from pathlib import Path
+
+import pytest
+
+from cli.trees import NAMES, VALUES, values_of
+from harness import wire as w
+from harness.client import Client
+from harness.processes import run
+
+
+@pytest.fixture
+def client(cli):
+    client = Client(cli.server)
+    for path, data in {'': None, '/limit': b'100', '/db': b'own', '/db/url': b'x\r\n', '/none': None}.items():
+        client.create(cli.root + path, data)
+    return client
+
+
+@pytest.fixture
+def folder(cli, client):
+    cli.run('export', cli.root, cli.path('config/'))
+    return Path(cli.path('config'))
+
+
+def files_in(folder):
+    return {str(path.relative_to(folder)): path.read_bytes() for path in folder.rglob('*')
+            if path.is_file() and path.name != '.paddock-export'}
+
+
+def test_each_value_is_a_private_file(folder):
+    assert files_in(folder) == {'limit': b'100', 'db/_value': b'own', 'db/url': b'x\r\n', 'none/.gitkeep': b''}
+    assert {path.stat().st_mode & 0o077 for path in (folder, folder / 'db', folder / 'limit')} == {0}
+
+
+def test_ephemerals_counters_and_acls_do_not_change_the_files(cli, client, folder):
+    before = files_in(folder)
+    client.create(cli.root + '/limit/live', flags=w.EPHEMERAL_SEQUENTIAL)
+    client.do(w.SET_ACL, w.set_acl(cli.root + '/db', [(w.READ, 'world', 'anyone'), (w.ALL, 'digest', 'u:hash')]))
+    cli.run('export', cli.root, folder)
+    assert files_in(folder) == before
+
+
+def test_a_second_export_follows_the_tree_and_leaves_hidden_files(cli, client, folder):
+    hidden = {'.git/config': b'mine', '.gitattributes': b'* -text'}
+    (folder / '.git').mkdir()
+    for name, content in hidden.items():
+        (folder / name).write_bytes(content)
+    client.delete(cli.root + '/db/url')
+    for path in ('/limit/a', '/none/b', '/.git'):
+        client.create(cli.root + path, b'1')
+    cli.run('export', cli.root, folder)
+    assert files_in(folder) == {**hidden, 'db': b'own', 'limit/_value': b'100', 'limit/a': b'1', 'none/b': b'1', '%2Egit': b'1'}
+    assert cli.run('-q', 'import', '--diff', '--prune', folder, cli.root) == (b'', '')
+    (folder / '.env').touch()
+    assert '.env\' is ignored' in cli.run('-q', 'import', '--diff', folder, cli.root)[1]
+
+
+def test_every_awkward_name_and_value_returns(cli, client):
+    for number, name in enumerate(NAMES):
+        client.create(f'{cli.root}/db/{name}', VALUES[number % len(VALUES)])
+        client.create(client.create(f'{cli.root}/none/{name}') + '/' + name)
+    cli.run('export', cli.root, cli.path('config/'))
+    cli.run('import', cli.path('config'), cli.root + '-copy')
+    assert values_of(client, cli.root + '-copy') == values_of(client, cli.root)
+    assert os.listdir(cli.folder) == ['config']
+
+
+def test_other_files_are_not_replaced(cli, client):
+    cli.write('precious', b'mine')
+    assert 'no export has written' in cli.run('export', cli.root, cli.folder, code=1)[1]
+    assert os.listdir(cli.folder) == ['precious']
+
+
+def test_a_failed_export_leaves_the_directory_as_it_was(cli, client, folder):
+    before = sorted(folder.rglob('*')), files_in(folder)
+    client.set(cli.root + '/limit', b'new')
+    client.create(cli.root + '/secret', acl=[(w.ALL, 'digest', 'u:hash')])
+    for target in (folder, cli.path('new/')):
+        cli.run('export', cli.root, target, code=1)
+    assert (sorted(folder.rglob('*')), files_in(folder)) == before and os.listdir(cli.folder) == ['config']
+
+
+@pytest.mark.parametrize('name, target', [('limit', 'outside/url'), ('db', 'outside'), ('db/_value', 'outside/url')])
+def test_links_are_not_followed(cli, folder, name, target):
+    before, outside = files_in(folder), folder.parent / 'outside'
+    outside.mkdir()
+    (outside / 'url').write_bytes(b'secret')
+    (folder / name).rename(folder.parent / 'moved')
+    (folder / name).symlink_to(folder.parent / target)
+    assert 'links are not followed' in cli.run('import', '-o', folder, cli.root, code=1)[1]
+    cli.run('export', cli.root, folder)
+    assert files_in(folder) == before and files_in(outside) == {'url': b'secret'}
+
+
+@pytest.mark.parametrize('name, sentence', [
+    ('%2E%2E', 'relative paths'), ('a%2Fb', 'a slash'), ('a%00', 'a NUL'), ('a%-', 'unfinished'), ('%6Cimit', 'occurs twice'),
+    ('\udcff', 'not that of a znode')], ids=range(6))
+def test_a_file_name_that_is_no_znode_name_imports_nothing(cli, client, folder, name, sentence):
+    (folder / name).touch()
+    err = run(*cli.command('import', folder, cli.root + '-copy'), code=1).stderr
+    assert sentence in err and client.exists(cli.root + '-copy') is None
