@@ -24,6 +24,14 @@ size_t zk_cli_request_bytes_max(const zk_shell_t *shell)
     return (size_t)(bytes > 0 ? bytes : ZK_CLI_REQUEST_BYTES_USUAL);
 }
 
+zk_batch_t zk_cli_batch(zk_shell_t *shell)
+{
+    return (zk_batch_t){.pipeline.channel = zk_client_channel(shell->client),
+                        .chroot = zk_client_chroot(shell->client),
+                        .bytes_max = zk_cli_request_bytes_max(shell),
+                        .requests_max = 1};
+}
+
 int zk_cli_usage(zk_shell_t *shell, const char *name)
 {
     zk_cli_print_command_usage(&shell->err, zk_cli_find_command(name), shell->scratch);

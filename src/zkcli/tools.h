@@ -10,7 +10,7 @@
 #include <stdint.h>
 
 #include "zkcli/shell/shell.h"
-#include "wire/records.h"
+#include "wire/batch.h"
 
 /* The longest list of children that a server of ours sends, with its header and stat. */
 #define ZK_CLI_ANSWER_BYTES_MAX (512 * 1024 * 1024 + 1024)
@@ -20,6 +20,9 @@ enum { ZK_CLI_REQUEST_BYTES_USUAL = 0xfffff };
 
 /* The longest request that the servers are assumed to accept: this client's jute.maxbuffer. */
 size_t zk_cli_request_bytes_max(const zk_shell_t *shell);
+
+/* An empty batch for the session, with one request in flight. */
+zk_batch_t zk_cli_batch(zk_shell_t *shell);
 
 /* Show the usage of command NAME; returns the exit code of a failure. */
 int zk_cli_usage(zk_shell_t *shell, const char *name);

@@ -15,6 +15,7 @@ from harness import wire as w
 from harness.client import Client
 from harness.processes import run
 from harness.relay import Relay
+from harness.server import Server
 
 DIFFERS, CONNECTION_LOST, NODE_EXISTS, BAD_VERSION, NO_RIGHTS = 20, 4, 11, 12, 14
 OPS = 'ops:' + base64.b64encode(hashlib.sha1(b'ops:secret').digest()).decode()
@@ -208,6 +209,12 @@ def test_the_longest_values_are_imported_from_a_pipe(cli, client, name):
     text = '\n'.join(json.dumps(line_of(cli.root + path, data)) for path, data in values.items())
     assert '10 znodes created' in cli.run('import', name, input=text)[1]
     assert values_of(client, cli.root) == values
+
+
+@pytest.mark.parametrize('count', [400, 2500])
+def test_a_server_with_a_small_request_limit_gets_smaller_transactions(build, kind, count):
+    cli = Subtree(build.cli, Server(kind, props={'jute.maxbuffer': 300000}).start())
+    assert '%d znodes created' % count in cli.run('import', file_of(cli, dict(list(LARGE.items())[:count])))[1]
 
 
 def test_a_value_that_the_server_rejects_leaves_no_empty_znode(cli, client):

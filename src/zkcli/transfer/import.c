@@ -1,12 +1,24 @@
-/* import.c -- runs the passes of an import over its input. */
+/* import.c -- runs the passes of an import over its input, and writes the changes that they find. */
 #include "zkcli/transfer/import.h"
+
+#include <inttypes.h>
 
 #include "base/plat.h"
 #include "base/value.h"
+#include "client/path.h"
 #include "client/requests.h"
+#include "wire/code.h"
+#include "wire/opcode.h"
 #include "zkcli/tools.h"
+#include "zkcli/znodes/delete_walk.h"
 
-enum { GAP_DEFAULT = 1000000 };
+#define SYSTEM_PATH "/zookeeper"
+
+enum {
+    GAP_DEFAULT = 1000000,
+    CERTAIN_BYTES = 64 * 1024, /* every server accepts such a request */
+    HEADER_BYTES = 21          /* of the padded read */
+};
 
 bool zk_import_take_gap(zk_import_t *import, const zk_arguments_t *arguments)
 {
@@ -21,55 +33,158 @@ bool zk_import_take_gap(zk_import_t *import, const zk_arguments_t *arguments)
     return true;
 }
 
-static bool goes_on(const zk_import_t *import)
+static bool goes_on(zk_import_t *import)
 {
+    const zk_batch_t *batch = &import->batch;
+
+    if (batch->code != ZK_CODE_OK)
+        zk_import_fail(import, batch->failed.item, batch->code, batch->failed.path);
     return !import->has_failed && !plat_interrupt_seen();
 }
 
-static void remove_source(zk_import_t *import)
+static void remember(zk_import_t *import, apr_array_header_t *list, zk_batch_change_t change)
 {
-    for (int i = import->removals->nelts - 1; i >= 0; i--) {
-        const zk_import_removal_t *removal = &APR_ARRAY_IDX(import->removals, i, zk_import_removal_t);
+    change.path.data = zk_arena_copy(import->arena, change.path.data, zk_str_size(change.path));
+    APR_ARRAY_PUSH(list, zk_batch_change_t) = change;
+}
 
-        zk_import_write(import, &(zk_import_change_t){.action = ZK_IMPORT_DELETE,
-                                                      .znode.path = removal->path,
-                                                      .version = removal->version});
+void zk_import_write(zk_import_t *import, const zk_import_change_t *change, bool is_new_acl)
+{
+    if (import->only_shows)
+        zk_import_report(import, change);
+    else if (change->write.action == ZK_BATCH_SET_ACL)
+        remember(import, import->acl_changes, change->write);
+    else if (goes_on(import))
+        zk_batch_add(&import->batch, &change->write);
+    if (is_new_acl)
+        remember(import, import->new_acls, change->write);
+}
+
+static void on_applied(void *baton, const zk_batch_change_t *change)
+{
+    zk_import_report(baton, &(zk_import_change_t){.write = *change});
+}
+
+/* An ephemeral belongs to a running client. */
+static bool stays(zk_shell_t *shell, const zk_cli_znode_t *znode, void *baton)
+{
+    (void)shell;
+    return znode->stat.ephemeral_owner != 0 || zk_import_knows(baton, znode->path);
+}
+
+static bool delete_znode(void *baton, zk_batch_change_t *deletion)
+{
+    zk_import_write(baton, &(zk_import_change_t){.write = *deletion}, false);
+    return goes_on(baton);
+}
+
+static void prune(zk_import_t *import)
+{
+    zk_shell_t *shell = import->shell;
+    const char *root = zk_import_target(import), *where = root;
+    zk_str_t absolute = zk_client_path_absolute(import->batch.chroot, zk_str(root), shell->arena);
+    zk_cli_walk_t options = {.depth_max = -1, .title = "import", .without = absolute.length == 1 ? SYSTEM_PATH : NULL};
+    int32_t code;
+
+    if (zk_cli_is_below(absolute, zk_str(SYSTEM_PATH)))
+        zk_import_reject(import, 0, "--prune does not delete below " SYSTEM_PATH);
+    else if ((code = zk_cli_walk_to_delete(shell, root, &options, stays, delete_znode, import, &where)) != ZK_CODE_OK)
+        zk_import_fail(import, 0, code, zk_str(where));
+    else if (shell->output.has_failed) /* that ends a walk */
+        zk_import_reject(import, 0, "the changes cannot be printed");
+}
+
+/* Send the request that is being collected if SENDS, and wait for all responses. */
+static bool await(zk_import_t *import, bool sends)
+{
+    zk_pipeline_t *pipeline = &import->batch.pipeline;
+
+    if (sends && goes_on(import))
+        zk_batch_send(&import->batch);
+    while (pipeline->in_flight > 0) {
+        zk_cli_show_progress(import->shell, "%s: writing, %" PRId64 " znodes", import->command, import->znodes);
+        pipeline->channel.step(pipeline->channel.owner);
     }
-    if (import->is_too_large)
-        zk_import_reject(import, 0, ZK_IMPORT_MOVE_TOO_LARGE ", or -g 0 if a sequence counter is the cause");
+    return goes_on(import);
+}
+
+/* A server does not tell its jute.maxbuffer, and disconnects after a longer request.  So try a read that is padded to
+ * the length of the first write: twice, because a failover can disconnect too. */
+static void find_request_limit(zk_import_t *import)
+{
+    zk_batch_t *batch = &import->batch;
+    size_t bytes = batch->is_too_large ? batch->bytes_max - HEADER_BYTES : zk_buffer_size(&batch->body);
+
+    for (int losses = 0; bytes > CERTAIN_BYTES && goes_on(import);) {
+        zk_set_data_request_t padded = {zk_str("/"), zk_str_n(apr_pcalloc(import->shell->scratch, bytes), bytes), 0};
+
+        if (zk_client_call(import->shell->client, ZK_OP_GET_ACL, &zk_record_set_data_request, &padded, NULL, NULL,
+                           import->shell->arena) != ZK_CODE_CONNECTION_LOSS)
+            return;
+        if (++losses >= 2) {
+            import->bytes_max = bytes /= 2;
+            batch->is_too_large = true;
+        }
+    }
+}
+
+static void check_acls(zk_import_t *import, const apr_array_header_t *changes)
+{
+    for (int i = 0; i < changes->nelts && goes_on(import); i++)
+        zk_batch_check_acl(&import->batch, &APR_ARRAY_IDX(changes, i, zk_batch_change_t));
+}
+
+static void commit(zk_import_t *import)
+{
+    if (!import->streams)
+        check_acls(import, import->acl_changes);
+    if (import->batch.is_too_large) /* a single transaction needs no check */
+        check_acls(import, import->new_acls);
+    if (!await(import, false) || import->batch.is_too_large || !await(import, true))
+        return;
+    for (int i = 0; i < import->acl_changes->nelts && goes_on(import); i++)
+        zk_batch_add(&import->batch, &APR_ARRAY_IDX(import->acl_changes, i, zk_batch_change_t));
+    await(import, false);
 }
 
 static void run_pass(zk_import_t *import)
 {
-    bool writes = !import->only_checks && !import->only_shows;
-
     import->root = NULL;
     import->has_first = import->has_last = import->has_root = false;
     import->znodes = import->unchanged = import->kept_acls = import->ephemerals = 0;
     import->known = ZK_MAP64_INIT;
     import->arena = zk_arena_create();
-    zk_import_writer_create(import);
+    import->acl_changes = apr_array_make(import->shell->scratch, 16, sizeof(zk_batch_change_t));
+    import->new_acls = apr_array_make(import->shell->scratch, 16, sizeof(zk_batch_change_t));
+    import->batch = zk_cli_batch(import->shell);
+    import->batch.bytes_max = import->bytes_max;
+    import->batch.is_single = !import->streams;
+    import->batch.splits_creates = import->streams;
+    import->batch.applied = on_applied;
+    import->batch.baton = import;
     zk_import_compare(import);
     if (goes_on(import) && import->prunes && import->has_root)
-        zk_import_prune(import);
-    if (goes_on(import) && import->removals != NULL)
-        remove_source(import);
-    if (goes_on(import) && writes && !import->streams)
-        zk_import_check_acls(import);
-    if (goes_on(import) && writes && (import->streams || !import->is_too_large))
-        zk_import_commit(import);
-    zk_import_writer_destroy(import);
+        prune(import);
+    for (int i = import->removals != NULL ? import->removals->nelts : 0; i > 0; i--)
+        delete_znode(import, &APR_ARRAY_IDX(import->removals, i - 1, zk_batch_change_t));
+    if (!import->streams)
+        find_request_limit(import);
+    if (import->removals != NULL && import->batch.is_too_large)
+        zk_import_reject(import, 0, ZK_IMPORT_MOVE_TOO_LARGE ", or -g 0 if a sequence counter is the cause");
+    commit(import);
+    zk_batch_free(&import->batch);
     zk_arena_destroy(import->arena);
     zk_map64_free(&import->known);
 }
 
 int zk_import_run(zk_import_t *import)
 {
+    import->bytes_max = zk_cli_request_bytes_max(import->shell);
     plat_random_bytes(&import->seed, sizeof(import->seed));
     if (!import->only_checks)
         zk_client_sync(import->shell->client, zk_str("/"), import->shell->arena); /* see all earlier writes */
     run_pass(import);
-    if (goes_on(import) && import->is_too_large) {
+    if (!import->has_failed && !plat_interrupt_seen() && import->batch.is_too_large) {
         import->streams = true;
         zk_cli_lines_rewind(&import->lines);
         run_pass(import);

@@ -1,10 +1,8 @@
 /* import.h -- makes a subtree equal to the lines of an export (cli/export.h), for import, cp and mv.
  *
- *   import.c          runs the passes over the input
+ *   import.c          runs the passes over the input, prunes, and writes
  *   import_input.c    reads and validates the lines
  *   import_compare.c  compares them with the server, and finds the changes
- *   import_prune.c    finds the znodes that the input lacks
- *   import_write.c    writes the changes
  *   import_report.c   prints changes, counts and failures
  *
  * The first pass writes nothing.  If it finds no mistake and the changes fit into one request, that request is sent.
@@ -15,32 +13,16 @@
 
 #include "base/map.h"
 #include "cli/export.h"
+#include "wire/batch.h"
 #include "zkcli/shell/lines.h"
 
 #define ZK_IMPORT_MOVE_TOO_LARGE "the move does not fit into one request, so it cannot be atomic: use cp and deleteall"
 
-typedef enum zk_import_action {
-    ZK_IMPORT_CREATE,
-    ZK_IMPORT_UPDATE,
-    ZK_IMPORT_DELETE,
-    ZK_IMPORT_SET_ACL,
-    ZK_IMPORT_RAISE_COUNTER,
-    ZK_IMPORT_ACTIONS /* also marks an operation that is part of another change */
-} zk_import_action_t;
-
 typedef struct zk_import_change {
-    zk_import_action_t action;
-    int64_t line;           /* 0: none */
-    zk_export_line_t znode; /* as it will be; `next_sequence` is the increase of the counter */
-    int32_t version;        /* of the data or the ACL that was compared */
-    zk_str_t old_data;      /* only with `only_shows` */
+    zk_batch_change_t write; /* its item is the number of the line, or 0 */
+    zk_str_t old_data;       /* only with `only_shows` */
     zk_acl_vector_t old_acl;
 } zk_import_change_t;
-
-typedef struct zk_import_removal {
-    zk_str_t path;
-    int32_t version;
-} zk_import_removal_t;
 
 typedef struct zk_import {
     /* Set by the command. */
@@ -56,7 +38,7 @@ typedef struct zk_import {
     bool only_checks, only_shows, as_json;
     int32_t gap_max;
     zk_acl_vector_t default_acl;        /* no entries: that of the parent */
-    const apr_array_header_t *removals; /* of mv, parents first: deleted in the same, single request; or NULL */
+    const apr_array_header_t *removals; /* mv: the deletions for the same, single request, parents first; or NULL */
 
     /* The position in the input. */
     const char *root; /* NULL before the first line */
@@ -69,14 +51,15 @@ typedef struct zk_import {
     zk_arena_t *arena; /* of ACLs and paths */
     bool has_root;     /* the root is in the input, and exists */
     bool streams;      /* it is the second one */
-    bool is_too_large; /* for one request */
-    struct zk_import_writer *writer;
-    int64_t changes[ZK_IMPORT_ACTIONS], unchanged, kept_acls, ephemerals;
+    size_t bytes_max;  /* of a request */
+    zk_batch_t batch;
+    apr_array_header_t *acl_changes; /* of zk_batch_change_t; come last, when they cannot deny another write */
+    apr_array_header_t *new_acls;    /* the same, for the first create with each ACL */
+    int64_t changes[ZK_BATCH_ACTIONS], unchanged, kept_acls, ephemerals;
 
     /* The first failure. */
     bool has_failed;
     int32_t failed_code;
-    int64_t in_doubt; /* changes whose responses were lost */
 } zk_import_t;
 
 /* Take the option -g of ARGUMENTS.  False after printing an error. */
@@ -84,6 +67,9 @@ bool zk_import_take_gap(zk_import_t *import, const zk_arguments_t *arguments);
 
 /* Returns the exit code. */
 int zk_import_run(zk_import_t *import);
+
+/* Show CHANGE, or add it to the next request.  Its ACL must be in the arena of IMPORT. */
+void zk_import_write(zk_import_t *import, const zk_import_change_t *change, bool is_new_acl);
 
 /* ---- import_input.c ---- */
 
@@ -93,30 +79,13 @@ const char *zk_import_target(const zk_import_t *import);
 /* Read the next znode into ARENA, with the path that it gets.  False at the end, and after a failure. */
 bool zk_import_next(zk_import_t *import, zk_export_line_t *znode, zk_arena_t *arena);
 
-/* ---- import_compare.c, import_prune.c ---- */
+/* ---- import_compare.c ---- */
 
 /* Read all of the input, and pass each difference to zk_import_write. */
 void zk_import_compare(zk_import_t *import);
 
 /* Is PATH in the input, or above one of its znodes? */
 bool zk_import_knows(const zk_import_t *import, zk_str_t path);
-
-/* Pass each znode that the input lacks to zk_import_write, children first. */
-void zk_import_prune(zk_import_t *import);
-
-/* ---- import_write.c ---- */
-
-void zk_import_writer_create(zk_import_t *import);
-void zk_import_writer_destroy(zk_import_t *import);
-
-/* Add CHANGE to the next request.  Its ACL must be in the arena of IMPORT. */
-void zk_import_write(zk_import_t *import, const zk_import_change_t *change);
-
-/* Ask the server whether it will accept the ACLs that no multi checks before the first write. */
-void zk_import_check_acls(zk_import_t *import);
-
-/* Send the last request, and then change the ACLs. */
-void zk_import_commit(zk_import_t *import);
 
 /* ---- import_report.c ---- */
 

@@ -9,7 +9,6 @@
  * A server counts the children ever created under a znode, and names sequential children after that counter.  A client
  * can raise it only by creating and deleting children. */
 #include <inttypes.h>
-#include <string.h>
 
 #include "base/plat.h"
 #include "client/path.h"
@@ -25,12 +24,14 @@ enum { GROUP_ZNODES_MAX = 500, GROUP_BYTES_MAX = 4 * 1024 * 1024, STEP_ZNODES = 
 /* What the children of a znode need to know about it.  Znodes with the same ACL share it. */
 typedef struct parent_state {
     bool is_missing;
+    bool is_used;        /* by a create */
     zk_acl_vector_t acl; /* no entries: unknown */
 } parent_state_t;
 
 /* A znode of the group. */
 typedef struct compared {
     zk_import_change_t change;
+    int32_t next_sequence;
     bool is_ancestor; /* it has no line of its own */
     int32_t code;     /* of its reads: OK if it exists */
     bool has_other_data;
@@ -93,7 +94,7 @@ static parent_state_t *share_state(comparison_t *comparison, bool is_missing, zk
     reader = zk_reader(zk_arena_copy(arena, key.data, zk_str_size(key)), zk_str_size(key));
     (void)zk_record_decode(&zk_record_set_acl_request, &record, &reader, arena);
     state = zk_arena_alloc(arena, sizeof(*state));
-    *state = (parent_state_t){is_missing, record.acl};
+    *state = (parent_state_t){is_missing, false, record.acl};
     zk_map_str_set(&comparison->states, key, state);
     return state;
 }
@@ -131,10 +132,10 @@ static void on_data(void *baton, size_t item, int32_t code, zk_str_t body)
     zk_get_data_response_t response;
     compared_t *znode = take_response(comparison, item, code, body, &zk_record_get_data_response, &response);
 
-    if (znode == NULL || zk_str_equal(response.data, znode->change.znode.data))
+    if (znode == NULL || zk_str_equal(response.data, znode->change.write.data))
         return;
     znode->has_other_data = true;
-    znode->change.version = response.stat.version;
+    znode->change.write.version = response.stat.version;
     if (comparison->import->only_shows && !zk_str_is_null(response.data))
         response.data.data = zk_arena_copy(comparison->group_arena, response.data.data, zk_str_size(response.data));
     znode->change.old_data = comparison->import->only_shows ? response.data : ZK_STR_NULL;
@@ -161,7 +162,12 @@ static void add(comparison_t *comparison, const zk_export_line_t *line, bool is_
     if (import->only_checks && !(is_ancestor && is_inside(import, line->path)))
         return;
     APR_ARRAY_PUSH(comparison->group, compared_t) = (compared_t){
-        .change = {.line = import->lines.number, .znode = *line, .old_data = ZK_STR_NULL},
+        .change.write = {.item = import->lines.number, .path = line->path, .data = line->data, .acl = line->acl,
+                         .flags = line->kind == ZK_CLI_KIND_TTL         ? ZK_CREATE_TTL
+                                  : line->kind == ZK_CLI_KIND_CONTAINER ? ZK_CREATE_CONTAINER
+                                                                        : ZK_CREATE_PERSISTENT,
+                         .ttl_ms = line->ttl_ms},
+        .next_sequence = line->next_sequence,
         .is_ancestor = is_ancestor,
         .code = is_missing ? ZK_CODE_NO_NODE : ZK_CODE_OK};
     if (is_missing)
@@ -226,31 +232,32 @@ static parent_state_t *create_missing(comparison_t *comparison, compared_t *znod
 {
     zk_import_t *import = comparison->import;
     zk_import_change_t *change = &znode->change;
-    zk_str_t path = change->znode.path, above = parent_of(path);
+    zk_str_t path = change->write.path, above = parent_of(path);
     const parent_state_t *parent = state_of(import, above);
-    zk_acl_vector_t acl = change->znode.acl.count > 0 ? change->znode.acl : import->default_acl;
+    zk_acl_vector_t acl = change->write.acl.count > 0 ? change->write.acl : import->default_acl;
     parent_state_t *state;
 
     if (znode->is_ancestor && (!import->makes_parents || parent == NULL)) {
-        zk_import_fail(import, change->line, ZK_CODE_NO_NODE, path);
+        zk_import_fail(import, change->write.item, ZK_CODE_NO_NODE, path);
         return NULL;
     }
     if (import->only_checks)
         return &comparison->unread;
     if (acl.count == 0 && (parent == NULL || parent->acl.count == 0 || zk_acl_is_masked(&parent->acl))) {
         import->failed_code = ZK_CODE_NO_AUTH;
-        zk_import_reject(import, change->line,
+        zk_import_reject(import, change->write.item,
                          "%.*s needs the ACL of its parent, which the server does not show in full: authenticate with "
                          "the permission a there, or give new znodes an ACL with --default-acl",
                          (int)path.length, path.data);
         return NULL;
     }
     state = share_state(comparison, true, acl.count > 0 ? acl : parent->acl);
-    change->action = ZK_IMPORT_CREATE;
-    change->znode.acl = state->acl;
-    zk_import_write(import, change);
+    change->write.action = ZK_BATCH_CREATE;
+    change->write.acl = state->acl;
+    zk_import_write(import, change, !state->is_used);
+    state->is_used = true;
     set_lacking(comparison, above, (intptr_t)zk_map_str_get(&comparison->counters, above) - 1);
-    set_lacking(comparison, path, change->znode.next_sequence);
+    set_lacking(comparison, path, znode->next_sequence);
     return state;
 }
 
@@ -258,31 +265,31 @@ static parent_state_t *update_existing(comparison_t *comparison, compared_t *zno
 {
     zk_import_t *import = comparison->import;
     zk_import_change_t *change = &znode->change;
-    zk_str_t path = change->znode.path;
+    zk_str_t path = change->write.path;
     bool has_other_acl =
-        import->overwrites && change->znode.acl.count > 0 && !zk_acl_matches(&change->znode.acl, &change->old_acl);
+        import->overwrites && change->write.acl.count > 0 && !zk_acl_matches(&change->write.acl, &change->old_acl);
     bool sets_acl = has_other_acl && import->sets_acls;
-    parent_state_t *state = share_state(comparison, false, sets_acl ? change->znode.acl : change->old_acl);
+    parent_state_t *state = share_state(comparison, false, sets_acl ? change->write.acl : change->old_acl);
 
     import->has_root |= is_inside(import, path) && !import->only_checks;
     if (znode->is_ancestor)
         return state;
     if (!import->overwrites && !import->skips && path.length > 1) { /* "/" always exists */
-        zk_import_fail(import, change->line, ZK_CODE_NODE_EXISTS, path);
+        zk_import_fail(import, change->write.item, ZK_CODE_NODE_EXISTS, path);
         return NULL;
     }
     import->unchanged += !znode->has_other_data && !sets_acl;
     import->kept_acls += has_other_acl && !sets_acl;
-    change->znode.acl = state->acl;
-    change->action = ZK_IMPORT_UPDATE;
+    change->write.acl = state->acl;
+    change->write.action = ZK_BATCH_UPDATE;
     if (znode->has_other_data)
-        zk_import_write(import, change);
-    change->action = ZK_IMPORT_SET_ACL;
-    change->version = znode->stat.aversion;
+        zk_import_write(import, change, false);
+    change->write.action = ZK_BATCH_SET_ACL;
+    change->write.version = znode->stat.aversion;
     if (sets_acl)
-        zk_import_write(import, change);
+        zk_import_write(import, change, false);
     if (znode->code == ZK_CODE_OK && znode->stat.ephemeral_owner == 0)
-        set_lacking(comparison, path, (intptr_t)change->znode.next_sequence - zk_stat_next_sequence(&znode->stat));
+        set_lacking(comparison, path, (intptr_t)znode->next_sequence - zk_stat_next_sequence(&znode->stat));
     return state;
 }
 
@@ -301,9 +308,9 @@ static void finish_group(comparison_t *comparison)
         else if (znode->code == ZK_CODE_OK || (znode->code == ZK_CODE_NO_AUTH && !needs_data))
             state = update_existing(comparison, znode);
         else
-            zk_import_fail(import, znode->change.line, znode->code, znode->change.znode.path);
+            zk_import_fail(import, znode->change.write.item, znode->code, znode->change.write.path);
         if (state != NULL)
-            zk_map64_set(&import->known, hash_of(import, znode->change.znode.path), state);
+            zk_map64_set(&import->known, hash_of(import, znode->change.write.path), state);
     }
     apr_array_clear(comparison->group);
     comparison->group_bytes = 0;
@@ -319,15 +326,15 @@ static void raise_counters(comparison_t *comparison)
     uint32_t cursor = 0;
 
     while (!import->has_failed && (counter = zk_map_str_next(&comparison->counters, &cursor)) != NULL) {
-        zk_import_change_t change = {.action = ZK_IMPORT_RAISE_COUNTER, .znode.path = zk_str(counter->key)};
+        zk_import_change_t change = {.write = {.action = ZK_BATCH_RAISE_COUNTER, .path = zk_str(counter->key),
+                                               .increase = (int32_t)(intptr_t)counter->value}};
 
-        change.znode.next_sequence = (int32_t)(intptr_t)counter->value;
-        if (change.znode.next_sequence > import->gap_max)
+        if (change.write.increase > import->gap_max)
             zk_import_reject(import, 0, "the counter of sequential names of %s is far behind: -g %" PRId32
                              " would be needed to raise it, and -g 0 leaves all counters alone",
-                             counter->key, change.znode.next_sequence);
+                             counter->key, change.write.increase);
         else
-            zk_import_write(import, &change);
+            zk_import_write(import, &change, false);
     }
 }
 

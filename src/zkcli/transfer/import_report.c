@@ -13,7 +13,7 @@ enum { OUT_BYTES_MAX = 64 * 1024 };
 
 static const struct {
     const char *name, *count;
-} actions[ZK_IMPORT_ACTIONS] = {{"create", "znodes created"},
+} actions[ZK_BATCH_ACTIONS] = {{"create", "znodes created"},
                                 {"update", "overwritten"},
                                 {"delete", "deleted"},
                                 {"setAcl", "ACLs changed"},
@@ -23,21 +23,21 @@ static const struct {
 
 static void print_json(zk_import_t *import, const zk_import_change_t *change)
 {
-    zk_import_action_t shown = import->only_shows ? change->action : ZK_IMPORT_ACTIONS;
+    zk_batch_action_t shown = import->only_shows ? change->write.action : ZK_BATCH_ACTIONS;
     zk_json_writer_t json;
 
-    zk_cli_begin_json(&json, &import->shell->out, change->znode.path);
-    zk_json_text(&json, "action", actions[change->action].name);
-    if (shown == ZK_IMPORT_UPDATE)
+    zk_cli_begin_json(&json, &import->shell->out, change->write.path);
+    zk_json_text(&json, "action", actions[change->write.action].name);
+    if (shown == ZK_BATCH_UPDATE)
         zk_cli_json_data(&json, "oldData", change->old_data, false);
-    if (shown == ZK_IMPORT_UPDATE || shown == ZK_IMPORT_CREATE)
-        zk_cli_json_data(&json, "data", change->znode.data, false);
-    if (shown == ZK_IMPORT_SET_ACL)
+    if (shown == ZK_BATCH_UPDATE || shown == ZK_BATCH_CREATE)
+        zk_cli_json_data(&json, "data", change->write.data, false);
+    if (shown == ZK_BATCH_SET_ACL)
         zk_cli_json_acl(&json, "oldAcl", &change->old_acl);
-    if (shown == ZK_IMPORT_SET_ACL || shown == ZK_IMPORT_CREATE)
-        zk_cli_json_acl(&json, "acl", &change->znode.acl);
-    if (shown == ZK_IMPORT_RAISE_COUNTER)
-        zk_json_integer(&json, "increase", change->znode.next_sequence);
+    if (shown == ZK_BATCH_SET_ACL || shown == ZK_BATCH_CREATE)
+        zk_cli_json_acl(&json, "acl", &change->write.acl);
+    if (shown == ZK_BATCH_RAISE_COUNTER)
+        zk_json_integer(&json, "increase", change->write.increase);
     zk_cli_end_json(&json, NULL);
 }
 
@@ -50,25 +50,25 @@ static void print_acl(zk_buffer_t *out, const char *label, const zk_acl_vector_t
 
 static void print_text(zk_import_t *import, const zk_import_change_t *change)
 {
-    zk_import_action_t shown = import->only_shows ? change->action : ZK_IMPORT_ACTIONS;
+    zk_batch_action_t shown = import->only_shows ? change->write.action : ZK_BATCH_ACTIONS;
     zk_buffer_t *out = &import->shell->out;
 
-    zk_buffer_printf(out, "%s %.*s\n", actions[change->action].name, (int)change->znode.path.length,
-                     change->znode.path.data);
-    if (shown == ZK_IMPORT_SET_ACL)
+    zk_buffer_printf(out, "%s %.*s\n", actions[change->write.action].name, (int)change->write.path.length,
+                     change->write.path.data);
+    if (shown == ZK_BATCH_SET_ACL)
         print_acl(out, "  old ACL: ", &change->old_acl);
-    if (shown == ZK_IMPORT_SET_ACL || shown == ZK_IMPORT_CREATE)
-        print_acl(out, "  ACL: ", &change->znode.acl);
-    if (shown == ZK_IMPORT_UPDATE || shown == ZK_IMPORT_CREATE)
-        zk_cli_print_value_diff(import->shell, shown == ZK_IMPORT_UPDATE ? &change->old_data : NULL,
-                                change->znode.data);
-    if (shown == ZK_IMPORT_RAISE_COUNTER)
-        zk_buffer_printf(out, "  by %" PRId32 "\n", change->znode.next_sequence);
+    if (shown == ZK_BATCH_SET_ACL || shown == ZK_BATCH_CREATE)
+        print_acl(out, "  ACL: ", &change->write.acl);
+    if (shown == ZK_BATCH_UPDATE || shown == ZK_BATCH_CREATE)
+        zk_cli_print_value_diff(import->shell, shown == ZK_BATCH_UPDATE ? &change->old_data : NULL,
+                                change->write.data);
+    if (shown == ZK_BATCH_RAISE_COUNTER)
+        zk_buffer_printf(out, "  by %" PRId32 "\n", change->write.increase);
 }
 
 void zk_import_report(zk_import_t *import, const zk_import_change_t *change)
 {
-    import->changes[change->action]++;
+    import->changes[change->write.action]++;
     if (import->as_json)
         print_json(import, change);
     else if (import->only_shows || !import->shell->options.is_quiet)
@@ -101,9 +101,7 @@ static const char *hint_of(const zk_import_t *import, int32_t code)
     case ZK_CODE_UNIMPLEMENTED:
         return "the server has no such kind (for ttl it needs extendedTypesEnabled=true)";
     case ZK_CODE_CONNECTION_LOSS:
-        return import->in_doubt == 0 ? NULL
-                                     : "a server also disconnects after a request above its jute.maxbuffer; if that "
-                                       "is lower than the default, set it here too, in CLIENT_JVMFLAGS";
+        return import->batch.in_doubt > 0 ? "a server also disconnects after a value above its jute.maxbuffer" : NULL;
     default:
         return NULL;
     }
@@ -154,8 +152,8 @@ void zk_import_fail(zk_import_t *import, int64_t line, int32_t code, zk_str_t pa
 
 static void print_counts(const zk_import_t *import, zk_buffer_t *err)
 {
-    for (int i = 0; i < ZK_IMPORT_ACTIONS; i++)
-        if (i == ZK_IMPORT_CREATE || import->changes[i] > 0)
+    for (int i = 0; i < ZK_BATCH_ACTIONS; i++)
+        if (i == ZK_BATCH_CREATE || import->changes[i] > 0)
             zk_buffer_printf(err, "%s%" PRId64 " %s", i > 0 ? ", " : "", import->changes[i], actions[i].count);
     if (import->unchanged > 0)
         zk_buffer_printf(err, ", %" PRId64 " left as they were", import->unchanged);
@@ -169,13 +167,13 @@ static void print_stop(const zk_import_t *import, int64_t changes)
     zk_buffer_t *err = &import->shell->err;
 
     zk_buffer_printf(err, "%s: ", import->command);
-    if (import->only_shows || changes + import->in_doubt == 0) {
+    if (import->only_shows || changes + import->batch.in_doubt == 0) {
         zk_buffer_printf(err, "nothing was %s\n", import->is_import ? "imported" : "changed");
         return;
     }
-    if (import->in_doubt > 0)
+    if (import->batch.in_doubt > 0)
         zk_buffer_printf(err, "it is unknown whether %" PRId64 " changes were applied; before them, ",
-                         import->in_doubt);
+                         import->batch.in_doubt);
     else
         zk_buffer_printf(err, "%s; ", import->has_failed ? "stopped" : "interrupted");
     print_counts(import, err);
@@ -189,7 +187,7 @@ int zk_import_finish(zk_import_t *import)
     zk_shell_t *shell = import->shell;
     int64_t changes = 0;
 
-    for (int i = 0; i < ZK_IMPORT_ACTIONS; i++)
+    for (int i = 0; i < ZK_BATCH_ACTIONS; i++)
         changes += import->changes[i];
     if (import->has_failed || plat_interrupt_seen()) {
         print_stop(import, changes);
