@@ -177,6 +177,9 @@ bool zk_client_forget_watches(zk_client_t *client, zk_str_t path, int32_t type);
 /* Add a credential, which is sent now and on every new connection.  AUTH may be null. */
 void zk_client_add_auth(zk_client_t *client, const char *scheme, zk_str_t auth);
 
+/* Set *FOUND to the scheme and text of credential number INDEX, from 0; false if there are fewer. */
+bool zk_client_credential(const zk_client_t *client, int index, zk_id_t *found);
+
 /* The same, and DONE(BATON, ...) is called once: with the server's answer, now or after a
  * reconnect, or with the end of the session. */
 void zk_client_submit_auth(zk_client_t *client, const char *scheme, zk_str_t auth,

@@ -53,6 +53,16 @@ static void fetch_and_send_password(zk_client_t *client)
     apr_pool_destroy(scratch);
 }
 
+bool zk_client_credential(const zk_client_t *client, int index, zk_id_t *found)
+{
+    for (const credential_t *credential = client->credentials; credential != NULL; credential = credential->next)
+        if (index-- == 0) {
+            *found = (zk_id_t){zk_str(credential->scheme), credential->auth};
+            return true;
+        }
+    return false;
+}
+
 bool zk_client_begin_owner(zk_client_t *client, zk_client_password_fn_t *fetch)
 {
     if (client->credentials != NULL || client->options.initiator != NULL)

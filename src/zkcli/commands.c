@@ -46,7 +46,8 @@ const zk_cli_command_t *zk_cli_parse_command(zk_arguments_t *arguments, const zk
 
 bool zk_cli_is_ours(const zk_cli_command_t *command, const zk_arguments_t *arguments)
 {
-    return (command->traits & ZK_CLI_IS_OURS) != 0 || (command->run == zk_cli_run_history && arguments->count > 0);
+    return (command->traits & ZK_CLI_IS_OURS) != 0 || (command->run == zk_cli_run_history && arguments->count > 0) ||
+           (command->run == zk_cli_run_get_acl && zk_arguments_has(arguments, "R"));
 }
 
 bool zk_cli_is_bare(const zk_command_words_t *words, apr_pool_t *scratch)

@@ -38,6 +38,7 @@ zk_cli_run_fn_t zk_cli_run_add_auth, zk_cli_run_add_watch, zk_cli_run_backup, zk
     zk_cli_run_watch, zk_cli_run_whoami;
 zk_cli_run_fn_t zk_cli_run_cp, zk_cli_run_mv;
 zk_cli_run_fn_t zk_cli_run_backup_job, zk_cli_run_fetch_backup, zk_cli_run_list_backups;
+zk_cli_run_fn_t zk_cli_run_edit, zk_cli_update_acl; /* the latter is setAcl with --add or --remove */
 zk_cli_run_fn_t zk_cli_run_elect, zk_cli_run_lock;
 zk_cli_run_fn_t zk_cli_run_du, zk_cli_run_kick, zk_cli_run_locks, zk_cli_run_sessions, zk_cli_run_top;
 
@@ -52,7 +53,7 @@ const char *zk_cli_guess_command(const char *name);
 const zk_cli_command_t *zk_cli_parse_command(zk_arguments_t *arguments, const zk_command_words_t *words,
                                              apr_pool_t *pool, zk_note_t *note);
 
-/* Does upstream lack COMMAND, or its form with ARGUMENTS: history with a path? */
+/* Does upstream lack COMMAND, or its form with ARGUMENTS: history with a path, getAcl -R? */
 bool zk_cli_is_ours(const zk_cli_command_t *command, const zk_arguments_t *arguments);
 
 /* Does the command of WORDS print only its result to standard output, without lines of zkcli itself?  True for

@@ -54,10 +54,19 @@ int zk_cli_fail_unconnected(zk_shell_t *shell)
     return zk_cli_fail(shell, is_refused ? ZK_CLI_LOGIN_REFUSED : ZK_CLI_NO_CONNECTION);
 }
 
+void zk_cli_name_variables(zk_shell_t *shell)
+{
+    if (shell->options.variables != NULL)
+        zk_buffer_printf(&shell->err, "note: options come from the environment:%s\n", shell->options.variables);
+}
+
 int zk_cli_take_exit_code(zk_shell_t *shell, int exit_code)
 {
     int kind = shell->failure;
 
+    if (kind == ZK_CLI_NO_CONNECTION || kind == ZK_CLI_LOGIN_REFUSED || kind == ZK_CLI_NO_RIGHTS ||
+        shell->client == NULL)
+        zk_cli_name_variables(shell);
     shell->failure = ZK_CLI_OK;
     return shell->options.is_quiet && kind != ZK_CLI_OK && exit_code != ZK_CLI_INTERRUPTED ? kind : exit_code;
 }

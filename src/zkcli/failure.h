@@ -40,6 +40,9 @@ int zk_cli_fail_by_code(zk_shell_t *shell, int32_t code);
 /* The same for a request that cannot be sent, because there is no session. */
 int zk_cli_fail_unconnected(zk_shell_t *shell);
 
+/* After a failure to connect or authenticate: name the variables that stand for options. */
+void zk_cli_name_variables(zk_shell_t *shell);
+
 /* The exit code of a command that has returned EXIT_CODE.  Forgets its failure. */
 int zk_cli_take_exit_code(zk_shell_t *shell, int exit_code);
 

@@ -3,10 +3,17 @@
 
 #include <string.h>
 #include <apr_env.h>
+#include <apr_lib.h>
+#include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/value.h"
 #include "cli/nearest.h"
 #include "zkcli/commands.h"
+
+/* Options that take_variables skips, and those whose variables give a login or weaken a protection. */
+#define NOT_FOR_CONNECTION " -q -timeout -compat -log -nocolor --version "
+#define ONLY_FOR_ITS_SERVERS " --auth --user --password-file --tls-cert --tls-any-host --client-configuration "
 
 static const zk_syntax_t syntax = {
     .name = "zkcli",
@@ -19,6 +26,8 @@ static const zk_syntax_t syntax = {
                "invalid arguments, 3 no connection, 4 connection lost (a write may have been applied), 5 "
                "authentication failed, 10 no node, 11 node exists, 12 bad version, 13 not empty, 14 permission denied, "
                "15 quota exceeded, 16 read-only server.\n"
+               "Each connection option has a variable for its default, such as ZKCLI_SERVER, ZKCLI_AUTH or "
+               "ZKCLI_TLS_CA.\n"
                "ZKCLI_HISTORY=on, or a file name, saves the command history. Client properties can be set as "
                "-DNAME=VALUE in CLIENT_JVMFLAGS, JVMFLAGS, KAFKA_OPTS and JAVA_TOOL_OPTIONS.",
     .options = {ZK_OPTIONS({"-server", "SERVERS", "HOST:PORT[,...][/CHROOT] (default localhost:2181)", 0},
@@ -48,7 +57,7 @@ static const zk_syntax_t *command_syntax(int index)
 /* The table of commands keeps the alphabetical order of ZooKeeper's usage text. */
 static const zk_command_group_t groups[] = {
     {"Read znodes", "ls,get,stat,tree,find,history,getAllChildrenNumber,getEphemerals,sync", false},
-    {"Change znodes", "create,set,delete,deleteall", false},
+    {"Change znodes", "create,set,edit,delete,deleteall", false},
     {"Back up and copy", "backup,backup-job,list-backups,fetch-backup,export,import,cp,mv", false},
     {"Diagnose clients", "top,sessions,du,locks,kick", false},
     {"Access control", "getAcl,setAcl,addauth,whoami", false},
@@ -64,16 +73,19 @@ const zk_program_t zk_cli_program = {&syntax, command_syntax, groups};
 
 /* ---- values ---- */
 
-/* The value of OPTION, or else of VARIABLE, which may be NULL; *SOURCE is the one that has it. */
-static const char *find_value(const zk_arguments_t *arguments, const char *option, const char *variable,
-                              const char **source, apr_pool_t *pool)
+const char *zk_cli_variable(const char *name, apr_pool_t *pool)
 {
     char *text = NULL;
 
-    *source = zk_arguments_has(arguments, option) || variable == NULL ? option : variable;
-    if (*source == option)
-        return zk_arguments_value(arguments, option);
-    return apr_env_get(&text, variable, pool) == APR_SUCCESS ? text : NULL;
+    return apr_env_get(&text, name, pool) == APR_SUCCESS && *text != '\0' ? text : NULL;
+}
+
+/* The value of OPTION, or else of VARIABLE; *SOURCE is the one that has it. */
+static const char *find_value(const zk_arguments_t *arguments, const char *option, const char *variable,
+                              const char **source, apr_pool_t *pool)
+{
+    *source = zk_arguments_has(arguments, option) ? option : variable;
+    return *source == option ? zk_arguments_value(arguments, option) : zk_cli_variable(variable, pool);
 }
 
 static bool parse_log_level(zk_log_level_t *level, const char *text)
@@ -98,7 +110,7 @@ static bool take_values(zk_cli_options_t *options, const zk_arguments_t *argumen
 {
     int64_t timeout_ms = ZK_CONNECT_SESSION_MS;
     const char *source;
-    const char *text = find_value(arguments, "-timeout", NULL, &source, pool);
+    const char *text = find_value(arguments, "-timeout", "ZKCLI_TIMEOUT", &source, pool);
 
     if (text != NULL && !zk_value_parse_int(text, &timeout_ms, INT32_MIN, INT32_MAX))
         return refuse_value(source, text, note);
@@ -110,6 +122,52 @@ static bool take_values(zk_cli_options_t *options, const zk_arguments_t *argumen
     text = find_value(arguments, "-log", "ZKCLI_LOG", &source, pool);
     options->has_log_level = text != NULL;
     return text == NULL || parse_log_level(&options->log_level, text) || refuse_value(source, text, note);
+}
+
+/* Add the connection options that ARGUMENTS lack and a variable gives: ZKCLI_TLS_CA stands for --tls-ca. */
+static bool take_variables(zk_cli_options_t *options, zk_arguments_t *arguments, apr_pool_t *pool, zk_note_t *note)
+{
+    const zk_option_t *option;
+
+    for (int i = 0; (option = zk_syntax_option(&syntax, i)) != NULL; i++) {
+        const char *name = zk_option_name(option, pool), *word = apr_pstrcat(pool, " ", name, " ", NULL), *text;
+        char *variable = apr_pstrcat(pool, "ZKCLI_", strcmp(name, "-r") == 0 ? "READ_ONLY" : name + strspn(name, "-"),
+                                     NULL);
+
+        for (char *at = variable; *at != '\0'; at++)
+            *at = *at == '-' ? '_' : (char)apr_toupper(*at);
+        text = zk_cli_variable(variable, pool);
+        if (text == NULL || zk_arguments_has(arguments, name) || strstr(NOT_FOR_CONNECTION, word) != NULL ||
+            (option->value == NULL && (zk_value_same_word(text, "false") || strcmp(text, "0") == 0)))
+            continue;
+        if (option->value == NULL && !zk_value_same_word(text, "true") && strcmp(text, "1") != 0)
+            return refuse_value(variable, text, note);
+        if (strcmp(name, "--auth") == 0 && strcmp(text, "-") != 0 && zk_file_find(text, pool, NULL) != APR_SUCCESS)
+            return refuse_value(variable, "it must name a file with credentials", note); /* TEXT may be a password */
+        APR_ARRAY_PUSH(arguments->given, zk_given_option_t) = (zk_given_option_t){option, text};
+        options->variables = apr_pstrcat(pool, options->variables ? options->variables : "", " ", variable, NULL);
+        if (strstr(ONLY_FOR_ITS_SERVERS, word) != NULL)
+            options->login_variable = variable;
+    }
+    return true;
+}
+
+bool zk_cli_login_is_for(const zk_cli_options_t *options, const char *servers, apr_pool_t *pool, zk_note_t *note)
+{
+    const char *listed = options->login_variable != NULL ? zk_cli_variable("ZKCLI_SERVER", pool) : NULL;
+    char *rest;
+
+    if (listed == NULL)
+        return true;
+    listed = apr_psprintf(pool, ",%.*s,", (int)strcspn(listed, "/"), listed);
+    for (const char *server = apr_strtok(apr_pstrndup(pool, servers, strcspn(servers, "/")), ",", &rest);
+         server != NULL; server = apr_strtok(NULL, ",", &rest))
+        if (strstr(listed, apr_pstrcat(pool, ",", server, ",", NULL)) == NULL) {
+            zk_note(note, APR_SUCCESS, "%s is only for the servers in ZKCLI_SERVER; to connect to '%s', unset it or "
+                    "pass its option", options->login_variable, server);
+            return false;
+        }
+    return true;
 }
 
 /* ---- unknown options ---- */
@@ -146,6 +204,7 @@ static bool pass_unknown(const char *word, bool is_quiet, zk_buffer_t *complaint
 bool zk_cli_parse_options(zk_cli_options_t *options, int argc, const char *const *argv, zk_buffer_t *complaints,
                           apr_pool_t *pool, zk_note_t *note)
 {
+    zk_cli_options_t taken = {0};
     zk_arguments_t arguments;
 
     if (!zk_arguments_parse(&arguments, &syntax, argc - 1, argv + 1, pool, note)) {
@@ -153,6 +212,8 @@ bool zk_cli_parse_options(zk_cli_options_t *options, int argc, const char *const
             zk_note(note, APR_SUCCESS, "Error: no argument found for option %s", arguments.wrong);
         return false;
     }
+    if (!arguments.wants_help && !take_variables(&taken, &arguments, pool, note))
+        return false;
     *options = (zk_cli_options_t){.connect = zk_arguments_value(&arguments, "-server"),
                                   .read_only = zk_arguments_has(&arguments, "-r"),
                                   .wait_for_connection = zk_arguments_has(&arguments, "-waitforconnection"),
@@ -161,6 +222,8 @@ bool zk_cli_parse_options(zk_cli_options_t *options, int argc, const char *const
                                   .no_colour = zk_arguments_has(&arguments, "-nocolor"),
                                   .is_quiet = zk_arguments_has(&arguments, "-q"),
                                   .connection = zk_connect_options_of(&arguments),
+                                  .variables = taken.variables,
+                                  .login_variable = taken.login_variable,
                                   .dialect = ZK_DIALECT_DEFAULT,
                                   .command = {arguments.count, arguments.words}};
     if (options->connect == NULL)

@@ -27,6 +27,8 @@ typedef struct zk_cli_options {
     bool no_colour;
     bool is_quiet; /* -q: results alone, and exit codes by the kind of failure */
     zk_connect_options_t connection;
+    const char *variables;      /* those that stand for connection options, each after a space; or NULL */
+    const char *login_variable; /* one of them that must not apply to other servers; or NULL */
     zk_dialect_t dialect;
     const char *dialect_name;
     zk_log_level_t log_level;
@@ -38,5 +40,11 @@ typedef struct zk_cli_options {
  * ignored, unless -q is given or they may ask for a protection. */
 bool zk_cli_parse_options(zk_cli_options_t *options, int argc, const char *const *argv,
                           zk_buffer_t *complaints, apr_pool_t *pool, zk_note_t *note);
+
+/* The value of the environment variable NAME; NULL if it is unset or empty. */
+const char *zk_cli_variable(const char *name, apr_pool_t *pool);
+
+/* False with a sentence in NOTE if a variable gives a login, and SERVERS has one that ZKCLI_SERVER does not list. */
+bool zk_cli_login_is_for(const zk_cli_options_t *options, const char *servers, apr_pool_t *pool, zk_note_t *note);
 
 #endif

@@ -177,6 +177,8 @@ static int run(zk_shell_t *shell, int argc, const char *const *argv)
         zk_connector_prepare(&shell->connector, &shell->options.connection, &shell->err, shell->pool, &note))
         return connect_and_run(shell);
     zk_buffer_printf(&shell->err, "%s\n", note.text);
+    if (is_understood)
+        zk_cli_name_variables(shell);
     return ZK_CLI_USAGE;
 }
 

@@ -81,7 +81,12 @@ bool zk_shell_connect(zk_shell_t *shell, const char *connect)
     apr_pool_t *pool;
     apr_status_t rv;
 
+    if (!zk_cli_login_is_for(&shell->options, connect, shell->pool, &note)) {
+        zk_cli_refuse(shell, note.text);
+        return false;
+    }
     apr_pool_create(&pool, shell->pool);
+    connect = apr_pstrdup(pool, connect); /* it may be in the pool of the old client */
     rv = zk_connector_create_client(&client, &shell->connector, connect, options, pool, &note);
     if (rv != APR_SUCCESS) {
         zk_cli_complain(shell, note.text);
@@ -105,7 +110,7 @@ bool zk_shell_connect(zk_shell_t *shell, const char *connect)
     shell->client = client;
     shell->client_pool = pool;
     apr_thread_mutex_unlock(shell->client_lock);
-    shell->connect = apr_pstrdup(pool, connect);
+    shell->connect = connect;
     return true;
 }
 

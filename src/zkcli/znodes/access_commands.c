@@ -30,33 +30,46 @@ static void print_acl_argument(zk_buffer_t *out, const zk_acl_vector_t *acl)
     zk_buffer_append(out, "\n", 1);
 }
 
+/* BATON is the command's arguments. */
+static bool print_acl_of(zk_shell_t *shell, const zk_cli_znode_t *znode, void *baton)
+{
+    bool is_recursive = zk_arguments_has(baton, "R");
+    zk_json_writer_t json;
+
+    if (zk_cli_finish(shell, znode->code, znode->path.data) != ZK_CLI_OK)
+        return true;
+    if (zk_arguments_has(baton, "json")) {
+        zk_cli_begin_json(&json, &shell->out, znode->path);
+        zk_cli_json_acl(&json, "acl", &znode->acl);
+        zk_cli_end_json(&json, &znode->stat);
+        return true;
+    }
+    if (is_recursive)
+        zk_buffer_printf(&shell->out, "%s\t", znode->path.data);
+    if (is_recursive || shell->options.is_quiet)
+        print_acl_argument(&shell->out, &znode->acl);
+    else
+        zk_cli_print_acl(&shell->out, &znode->acl);
+    zk_cli_print_stat_if_asked(shell, baton, &znode->stat);
+    return true;
+}
+
 int zk_cli_run_get_acl(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
-    zk_acl_vector_t acl;
-    const char *path;
-    zk_stat_t stat;
+    const zk_cli_walk_t walk = {.wants_acl = true, .depth_max = -1, .title = "getAcl"};
+    const char *path = arguments->words[0];
+    zk_cli_znode_t znode = {.path = zk_str(path)};
+    zk_arguments_t baton = *arguments;
     int32_t code;
 
-    path = arguments->words[0];
     if (!zk_cli_path_is_valid(shell, path, false))
         return ZK_CLI_FAILED;
-    code = zk_client_get_acl(shell->client, zk_str(path), &acl, &stat, shell->arena);
-    if (code != ZK_CODE_OK)
-        return zk_cli_finish(shell, code, path);
-    if (zk_arguments_has(arguments, "json")) {
-        zk_json_writer_t json;
-
-        zk_cli_begin_json(&json, &shell->out, zk_str(path));
-        zk_cli_json_acl(&json, "acl", &acl);
-        zk_cli_end_json(&json, &stat);
-        return ZK_CLI_OK;
-    }
-    if (shell->options.is_quiet)
-        print_acl_argument(&shell->out, &acl);
-    else
-        zk_cli_print_acl(&shell->out, &acl);
-    zk_cli_print_stat_if_asked(shell, arguments, &stat);
-    return ZK_CLI_OK;
+    if (zk_arguments_has(arguments, "R"))
+        code = zk_cli_walk(shell, path, &walk, print_acl_of, &baton, &path);
+    else if ((code = zk_client_get_acl(shell->client, znode.path, &znode.acl, &znode.stat, shell->arena)) == ZK_CODE_OK)
+        print_acl_of(shell, &znode, &baton);
+    zk_cli_finish(shell, code, path);
+    return shell->failure == ZK_CLI_OK ? ZK_CLI_OK : ZK_CLI_FAILED;
 }
 
 static void keep_path(zk_shell_t *shell, zk_str_t path, void *baton)
@@ -155,6 +168,11 @@ int zk_cli_run_set_acl(zk_shell_t *shell, const zk_arguments_t *arguments)
     int32_t version;
     int32_t code;
 
+    if (zk_arguments_has(arguments, "add") || zk_arguments_has(arguments, "remove") ||
+        zk_arguments_has(arguments, "like") || zk_arguments_has(arguments, "force"))
+        return zk_cli_update_acl(shell, arguments);
+    if (arguments->count < 2)
+        return zk_cli_usage(shell, "setAcl");
     path = arguments->words[0];
     if (!zk_cli_take_acl(shell, &acl, arguments->words[1]) ||
         !zk_cli_take_version(shell, arguments, 2, &version) || !zk_cli_path_is_valid(shell, path, false))

@@ -12,6 +12,7 @@
 #include "zkcli/print.h"
 #include "zkcli/tools.h"
 #include "zkcli/znodes/value.h"
+#include "wire/acl.h"
 #include "wire/code.h"
 #include "wire/opcode.h"
 
@@ -240,6 +241,37 @@ int zk_cli_run_get(zk_shell_t *shell, const zk_arguments_t *arguments)
     return print_data(shell, arguments, path, data, &stat);
 }
 
+/* Create PATH with DATA, and its missing parents.  Each gets the ACL of its parent, which is read anew, because another
+ * client may have created that parent.  Climbs until a parent exists, and then descends. */
+static int32_t create_like_parent(zk_shell_t *shell, const char *path, zk_str_t data)
+{
+    size_t size = strlen(path), end = size;
+
+    for (;;) {
+        size_t slash = end - 1;
+        zk_acl_vector_t acl;
+        int32_t code;
+
+        while (path[slash] != '/')
+            slash--;
+        code = zk_client_get_acl(shell->client, zk_str_n(path, slash > 0 ? slash : 1), &acl, NULL, shell->arena);
+        if (code == ZK_CODE_NO_AUTH || (code == ZK_CODE_OK && zk_acl_is_masked(&acl))) {
+            zk_buffer_printf(&shell->err, "cannot copy the ACL of %.*s, which the server hides without the permission "
+                             "a; use create with an ACL\n", slash > 0 ? (int)slash : 1, path);
+            return ZK_CODE_NO_AUTH;
+        }
+        if (code == ZK_CODE_OK)
+            code = zk_client_create_node(shell->client, zk_str_n(path, end), end == size ? data : ZK_STR_NULL, acl,
+                                         ZK_CREATE_PERSISTENT, 0, NULL, shell->arena);
+        if (code == ZK_CODE_NO_NODE && slash > 0)
+            end = slash;
+        else if (end < size && (code == ZK_CODE_OK || code == ZK_CODE_NODE_EXISTS))
+            end += 1 + strcspn(path + end + 1, "/");
+        else
+            return code;
+    }
+}
+
 int zk_cli_run_set(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
     bool has_file = zk_arguments_has(arguments, "file");
@@ -253,6 +285,8 @@ int zk_cli_run_set(zk_shell_t *shell, const zk_arguments_t *arguments)
         return zk_cli_usage(shell, "set");
     if (has_file && arguments->count > 1)
         return zk_cli_refuse(shell, "--file stands for the data: set --file file path");
+    if (zk_arguments_has(arguments, "p") && (arguments->count > 2 || zk_arguments_has(arguments, "v")))
+        return zk_cli_refuse(shell, "-p takes one value, and no version: set -p path data");
     if (arguments->count > 2)
         zk_cli_note_old_form(shell);
     path = arguments->words[0];
@@ -260,6 +294,14 @@ int zk_cli_run_set(zk_shell_t *shell, const zk_arguments_t *arguments)
         !zk_cli_take_value(shell, arguments, zk_arguments_has(arguments, "b"), &data))
         return ZK_CLI_FAILED;
     code = zk_client_set_data(shell->client, zk_str(path), data, version, &stat, shell->arena);
+    while (code == ZK_CODE_NO_NODE && zk_arguments_has(arguments, "p") && path[1] != '\0') {
+        code = create_like_parent(shell, path, data);
+        if (code == ZK_CODE_OK && zk_client_exists(shell->client, zk_str(path), false, &stat, shell->arena) != code)
+            return ZK_CLI_OK; /* created, but there is no stat to print */
+        if (code != ZK_CODE_NODE_EXISTS)
+            break;
+        code = zk_client_set_data(shell->client, zk_str(path), data, version, &stat, shell->arena);
+    }
     if (code == ZK_CODE_OK) {
         zk_cli_print_stat_of_era(shell, arguments, &stat);
         return ZK_CLI_OK;
