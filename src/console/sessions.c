@@ -235,6 +235,7 @@ static bool read_session(zk_console_question_t *question, const zk_admin_facts_t
         if (read_ephemerals(listing, facts))
             return true;
         end_list(listing, "more_ephemerals");
+        zk_json_bool(&listing->json, "known", session != NULL);
         zk_json_bool(&listing->json, "here", session != NULL && session->attached);
         zk_json_open_array(&listing->json, "watches");
         listing->part++;

@@ -32,7 +32,7 @@ struct zk_console_visitor {
     zk_console_session_t *session;
     bool is_busy;
     bool has_left; /* to be freed when it is not busy any more */
-    int64_t used_ms;
+    int64_t used_ms; /* the last request, not counting the refreshes of an idle login */
 };
 
 static char *copy(const char *text)
@@ -147,6 +147,7 @@ static zk_console_visitor_t *add(zk_console_t *console, const zk_http_exchange_t
     visitor->session =
         zk_console_session_create(console->net, console->rules, visitor->address, visitor->subject);
     visitor->is_busy = true;
+    visitor->used_ms = plat_monotonic_ms();
     visitor->next = console->visitors;
     console->visitors = visitor;
     console->visitors_count++;
@@ -222,6 +223,9 @@ static zk_console_visitor_t *take(zk_console_t *console, zk_http_exchange_t *exc
         visitor->is_busy = true;
     else
         visitor = add(console, exchange, &evicted);
+    /* A page that refreshes by itself must not keep a login alive. */
+    if (visitor != NULL && (key[0] == '\0' || zk_http_query(exchange, "idle", 0) == NULL))
+        visitor->used_ms = plat_monotonic_ms();
     zk_console_unlock(console);
     if (evicted != NULL)
         free_visitor(evicted);
@@ -266,7 +270,6 @@ void zk_console_leave(zk_console_t *console, zk_console_visitor_t *visitor)
 
     zk_console_lock(console);
     visitor->is_busy = false;
-    visitor->used_ms = plat_monotonic_ms();
     has_left = visitor->has_left;
     if (has_left)
         unlink_visitor(console, visitor);
@@ -360,6 +363,7 @@ static void tell_who(zk_console_t *console, zk_console_visitor_t *visitor, const
     zk_json_open_object(&json, NULL);
     zk_json_text(&json, "login", visitor != NULL ? visitor->name : NULL);
     zk_json_text(&json, "token", visitor != NULL && visitor->key[0] != '\0' ? visitor->token : NULL);
+    zk_json_integer(&json, "idle_ms", visitor != NULL ? plat_monotonic_ms() - visitor->used_ms : 0);
     zk_json_text(&json, "certificate", subject_of(console, exchange));
     zk_json_bool(&json, "writes", console->config->console_may_write);
     zk_json_text(&json, "refusal", refusal);

@@ -1,5 +1,6 @@
 """browser.py -- drives a Chromium without a window, through Debian's chromium-driver."""
 
+import re
 import shutil
 
 from harness import cleanup
@@ -15,6 +16,28 @@ for (const element of document.querySelectorAll(selector)) {
 }
 return null;
 """
+# The page's clock runs as usual, and `skipTime` moves it forward. `sent` lists the page's requests.
+INSTRUMENTS = """{
+const [now, later, cancel, send] = [performance.now.bind(performance), setTimeout, clearTimeout, fetch];
+const timers = new Map();
+let skipped = 0;
+performance.now = () => now() + skipped;
+window.clearTimeout = (id) => { timers.delete(id); cancel(id); };
+window.setTimeout = (work, ms = 0, ...rest) => {
+    const run = () => { clearTimeout(id); work(...rest); };
+    const id = later(run, ms);
+    timers.set(id, { run, at: performance.now() + ms });
+    return id;
+};
+window.skipTime = (ms) => {
+    skipped += ms;
+    for (const { run, at } of [...timers.values()]) if (at <= performance.now()) run();
+};
+window.sent = [];
+window.fetch = (address, options) => { sent.push(String(address)); return send(address, options); };
+}"""
+REJECTION = re.compile(r'/api/v1/\S* - Failed to load resource: the server responded with a status of (4..|503) ')
+NO_RESPONSE = re.compile(r'https?://([^/]+)/\S* - Failed to load resource: net::ERR_')
 
 
 class Browser:
@@ -35,6 +58,7 @@ class Browser:
         options.set_capability('goog:loggingPrefs', {'browser': 'ALL'})
         self.driver = webdriver.Chrome(service=Service(shutil.which('chromedriver')), options=options)
         cleanup.at_end(self.driver.quit)
+        self.stopped = set()
         self.look(width, height, dark)
 
     def look(self, width, height, dark=False, scale=1):
@@ -43,6 +67,26 @@ class Browser:
             'width': width, 'height': height, 'deviceScaleFactor': scale, 'mobile': width < 600})
         self.driver.execute_cdp_cmd('Emulation.setEmulatedMedia', {
             'features': [{'name': 'prefers-color-scheme', 'value': 'dark' if dark else 'light'}]})
+
+    def instrument(self):
+        """Gives all later pages a clock that `skip` can move, and a list of their requests."""
+        self.driver.execute_cdp_cmd('Page.addScriptToEvaluateOnNewDocument', {'source': INSTRUMENTS})
+
+    def skip(self, ms):
+        """Moves the page's monotonic clock forward, and runs the timers that become due."""
+        self.driver.execute_script('skipTime(arguments[0])', ms)
+
+    def requests(self):
+        """The URLs that the page has requested so far."""
+        return self.driver.execute_script('return sent')
+
+    def set_zone(self, zone):
+        self.driver.execute_cdp_cmd('Emulation.setTimezoneOverride', {'timezoneId': zone})
+
+    def expect_outage(self, server):
+        """The test stops SERVER, so a request that gets no response from it is no error. Returns SERVER."""
+        self.stopped.add('%s:%d' % (server.host, server.admin_port))
+        return server
 
     def open(self, url):
         self.driver.get(url)
@@ -86,6 +130,11 @@ class Browser:
         self.driver.save_screenshot(path)
 
     def errors(self):
-        """What the console of the browser has complained about, without answers that refuse something."""
+        """The errors in the browser's console since the last call, except for requests that the API has rejected, and
+        requests to a server that the test has stopped."""
+        def is_expected(message):
+            failed = NO_RESPONSE.match(message)
+            return failed[1] in self.stopped if failed else REJECTION.search(message)
+
         return [entry['message'] for entry in self.driver.get_log('browser')
-                if entry['level'] == 'SEVERE' and 'Failed to load resource' not in entry['message']]
+                if entry['level'] == 'SEVERE' and not is_expected(entry['message'])]

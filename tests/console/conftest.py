@@ -1,8 +1,9 @@
-"""conftest.py -- gives the tests of the console an ensemble with something in it."""
+"""conftest.py -- gives the tests of the console an ensemble with something in it, and a browser."""
 
 import pytest
 
 from console import content
+from console.browser import Browser
 from harness import wire as w
 from harness.client import Client
 
@@ -22,3 +23,30 @@ def ensemble(ours):
 @pytest.fixture
 def server(ensemble):
     return ensemble[1]
+
+
+@pytest.fixture(scope='module')
+def chromium():
+    chromium = Browser()
+    chromium.instrument()
+    chromium.set_zone('Asia/Kathmandu')  # +05:45, unlike the servers
+    return chromium
+
+
+@pytest.fixture
+def browser(chromium):
+    """Shows nothing and is logged in nowhere. The test fails if it leaves an error in the browser's console."""
+    yield chromium
+    chromium.look(1280, 860)
+    chromium.driver.execute_cdp_cmd('Network.clearBrowserCookies', {})
+    errors = chromium.errors()
+    chromium.stopped.clear()
+    assert errors == []
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_call(item):
+    """Leaves the page before fixtures stop their servers, which the page would log as errors."""
+    yield
+    if 'browser' in item.funcargs:
+        item.funcargs['browser'].open('about:blank')

@@ -2,10 +2,7 @@
 
 from pathlib import Path
 
-import pytest
-
 from console import content, incidents
-from console.browser import Browser
 from console.content import url
 from harness import wire as w
 from harness.client import Client
@@ -17,21 +14,6 @@ from harness.web import ask, with_admin
 DOWN, ENTER = '\ue015', '\ue007'
 LINES = '''return Array.from(document.querySelectorAll(arguments[0]), (element) =>
     Math.round(element.offsetHeight / parseFloat(getComputedStyle(element).lineHeight)))'''
-
-
-@pytest.fixture(scope='module')
-def chromium():
-    return Browser()
-
-
-@pytest.fixture
-def browser(chromium):
-    """Shows nothing and is logged in nowhere; it must have no complaint about the page."""
-    yield chromium
-    chromium.open('about:blank')
-    chromium.look(1280, 860)
-    chromium.driver.execute_cdp_cmd('Network.clearBrowserCookies', {})
-    assert chromium.errors() == []
 
 
 # ---- the overview
@@ -176,7 +158,7 @@ def test_changes_appear_as_they_happen(browser, ensemble):
 def test_a_server_stops_while_somebody_looks(browser, ours):
     server = content.consoles([ours] * 3).followers()[0]
     follow_changes(browser, server, '/')
-    assert server.stop() == 0
+    assert browser.expect_outage(server).stop() == 0
     browser.find('#trouble', 'does not respond')
 
 

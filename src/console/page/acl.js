@@ -62,7 +62,7 @@ function warning(acl) {
     return "";
 }
 
-export function editAcl(znode, show) {
+export function editAcl(znode) {
     const note = h("p", { class: "note", role: "status" });
     const read = () => [...entries.children].map((element) => element.read());
     const changed = () => { note.textContent = warning(read()); };
@@ -78,6 +78,5 @@ export function editAcl(znode, show) {
         if (znode.acl.some((entry) => /[\r\n\ufffd]/.test(entry.id))) throw new Error("An id in this ACL has bytes that this form would not keep; use zkcli setAcl");
         await api.put("acl", { path: znode.path, version: String(znode.stat.aversion) },
             read().map((entry) => `${entry.scheme}:${entry.id}:${entry.permissions}\n`).join(""));
-        await show();
     }, { wide: true });
 }

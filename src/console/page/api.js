@@ -1,44 +1,117 @@
-// api.js -- asks the server, and knows who is logged in.
+// api.js -- sends every request of the page, each with a timeout, and knows who is logged in.
 
 /** What `me` said last: {login, token, certificate, writes, refusal, schemes, identities}. */
 export let me = { login: null, token: null, certificate: null, writes: false, refusal: null, schemes: ["digest"], identities: [] };
 
-/** An answer that is an error, or none at all (status 0). */
+export const TIMEOUT_MS = 15000; // longer than the server waits for a request of its own client session
+export const SCAN_TIMEOUT_MS = 300000; // for requests that read logs or snapshots
+export const IDLE_MS = 30000; // without input for this long, requests no longer extend the login
+
+/** A response that is an error, or no complete response (status 0). */
 export class Refusal extends Error {
     constructor(status, text) {
         super(text);
         this.status = status;
     }
+
+    /** True if this says nothing about the data. A read can be retried, and the result of a write is unknown. */
+    get isTransient() {
+        return this.status === 0 || this.status >= 502;
+    }
 }
 
-async function send(method, name, query, body) {
+const noResponse = () => new Refusal(0, "this server does not respond");
+const writeListeners = [];
+let inputAt = performance.now();
+
+for (const type of ["pointerdown", "keydown", "wheel", "hashchange"])
+    window.addEventListener(type, () => { inputAt = performance.now(); }, { capture: true, passive: true });
+
+function addressOf(name, query) {
     const address = new URL("/api/v1/" + name, location.origin);
     for (const [key, value] of Object.entries(query || {}))
         if (value !== null && value !== undefined && value !== "") address.searchParams.set(key, value);
-    let answer;
+    if (performance.now() - inputAt > IDLE_MS) address.searchParams.set("idle", "1");
+    return address;
+}
+
+/** Returns the JSON of the response, or throws a Refusal. TIMEOUT_MS includes the body; SIGNAL cancels the request. */
+async function send(method, name, query, body, { signal, timeoutMs = TIMEOUT_MS } = {}) {
+    const controller = new AbortController();
+    const abort = () => controller.abort();
+    const timer = setTimeout(abort, timeoutMs);
+    let answer, text;
+    if (signal?.aborted) abort();
+    signal?.addEventListener("abort", abort);
     try {
-        answer = await fetch(address, {
-            method, body, cache: "no-store", credentials: "same-origin",
+        answer = await fetch(addressOf(name, query), {
+            method, body, cache: "no-store", credentials: "same-origin", signal: controller.signal,
             headers: method === "GET" || !me.token ? {} : { "X-Console-Token": me.token },
         });
+        text = await answer.text();
     } catch {
-        throw new Refusal(0, "this server does not respond");
+        throw noResponse();
+    } finally {
+        clearTimeout(timer);
+        signal?.removeEventListener("abort", abort);
     }
-    const text = await answer.text();
     let content = null;
     try {
         content = text === "" ? null : JSON.parse(text);
     } catch {
-        throw new Refusal(answer.status, "the server's response is incomplete");
+        if (answer.ok) throw new Refusal(0, "the server's response is incomplete");
     }
     if (!answer.ok) throw new Refusal(answer.status, content && content.error ? content.error : `status ${answer.status}`);
     return content;
 }
 
-export const get = (name, query) => send("GET", name, query);
-export const post = (name, query, body) => send("POST", name, query, body);
-export const put = (name, query, body) => send("PUT", name, query, body);
-export const remove = (name, query) => send("DELETE", name, query);
+async function write(...request) {
+    try {
+        return await send(...request);
+    } finally {
+        for (const listener of writeListeners) listener();
+    }
+}
+
+export const get = (name, query, options) => send("GET", name, query, undefined, options);
+export const post = (name, query, body, options) => write("POST", name, query, body, options);
+export const put = (name, query, body) => write("PUT", name, query, body);
+export const remove = (name, query) => write("DELETE", name, query);
+
+/** Call LISTENER after each write, whether it succeeded, failed or got no response. */
+export function onWrite(listener) {
+    writeListeners.push(listener);
+}
+
+/** Open a stream of Server-Sent Events, and resolve when it is open. EVENTS has a listener for the JSON of each type.
+ * SIGNAL closes the stream. If it ends otherwise, ENDED(refusal) is called; it never reconnects by itself. */
+export function stream(name, query, events, { signal, ended }) {
+    return new Promise((resolve, reject) => {
+        const source = new EventSource(addressOf(name, query));
+        let report = reject;
+        const close = () => {
+            clearTimeout(timer);
+            source.close();
+        };
+        const end = () => {
+            close();
+            report(new Refusal(0, "the stream of changes is interrupted"));
+        };
+        const timer = setTimeout(end, TIMEOUT_MS);
+        source.addEventListener("open", () => {
+            clearTimeout(timer);
+            report = ended;
+            resolve();
+        });
+        source.addEventListener("lost", end);
+        source.addEventListener("error", end);
+        for (const [type, listener] of Object.entries(events)) source.addEventListener(type, (event) => listener(JSON.parse(event.data)));
+        signal.addEventListener("abort", () => {
+            close();
+            reject(noResponse());
+        });
+    });
+}
 
 const listeners = [];
 
@@ -56,15 +129,15 @@ export async function refreshMe() {
 }
 
 export async function login(scheme, name, password) {
-    become(await post("login", { scheme }, `${name}:${password}`));
+    become(await send("POST", "login", { scheme }, `${name}:${password}`));
 }
 
 export async function loginByCertificate() {
-    become(await post("login", { scheme: "x509" }, ""));
+    become(await send("POST", "login", { scheme: "x509" }, ""));
 }
 
 export async function logout() {
-    await post("logout");
+    await send("POST", "logout");
     await refreshMe();
 }
 

@@ -1,23 +1,22 @@
 // changes.js -- shows changes below a path as they happen, the newest first.
 import { h, clock, pathForm, plural, treeLink } from "./dom.js";
+import * as api from "./api.js";
+import * as loader from "./loader.js";
 import { sentence } from "./dialogs.js";
 
 const ROWS_MAX = 500;
 const words = { created: "created", deleted: "deleted", changed: "changed", children: "children changed" };
 
-export function open(main, firstPath) {
+export function open(main, path) {
     const { form, input } = pathForm("changes", "Follow");
     const state = h("p", { role: "status" });
     const rows = h("ol", { class: "changes", "aria-label": "Changes" });
-    let source = null;
-    let timer = null;
     let count = 0;
     main.append(h("h1", {}, "Changes as they happen"), h("section", { class: "card" }, form, state, rows));
 
-    function stop() {
-        clearTimeout(timer);
-        if (source) source.close();
-        source = null;
+    function describe() {
+        state.textContent = count === 0 ? `Waiting for changes below ${path} …`
+            : `${plural(count, "change")} since this view was opened${count > ROWS_MAX ? `, the last ${ROWS_MAX} are shown` : ""}.`;
     }
 
     function add(change) {
@@ -25,34 +24,32 @@ export function open(main, firstPath) {
         rows.prepend(h("li", { class: change.type }, h("time", {}, clock(change.time)), h("span", { class: "tag" }, words[change.type] || change.type),
             h("a", { href: treeLink(change.path) }, change.path)));
         while (rows.children.length > ROWS_MAX) rows.lastChild.remove();
-        state.textContent = `${plural(count, "change")} since this view was opened${count > ROWS_MAX ? `, the last ${ROWS_MAX} are shown` : ""}.`;
+        describe();
     }
 
-    async function explain(path) {
-        /* EventSource does not tell why it failed, so ask once more. */
+    /** Open the stream. The loader calls this again after an interruption, a login and a logout. */
+    async function read({ get, signal }) {
         try {
-            const answer = await fetch(`/api/v1/children?path=${encodeURIComponent(path)}&limit=1`);
-            if (!answer.ok) state.textContent = sentence((await answer.json()).error);
-        } catch {
-            state.textContent = "This server does not respond. Trying again …";
+            await api.stream("live", { path }, { change: add }, { signal, ended: (refusal) => source.interrupt(refusal) });
+        } catch (refusal) {
+            await get("children", { path, limit: 1 }); // EventSource does not tell why it failed
+            throw refusal;
         }
     }
 
-    function follow(path) {
-        stop();
-        input.value = path;
-        state.textContent = `Waiting for changes below ${path} …`;
-        source = new EventSource(`/api/v1/live?path=${encodeURIComponent(path)}`);
-        source.addEventListener("change", (event) => add(JSON.parse(event.data)));
-        const again = () => {
-            stop();
-            explain(path);
-            timer = setTimeout(() => follow(path), 3000);
-        };
-        source.addEventListener("lost", again);
-        source.addEventListener("error", again);
-    }
-
-    follow(firstPath);
-    return { move: (path) => { rows.replaceChildren(); count = 0; follow(path); }, close: stop };
+    const source = loader.source({
+        read, isLive: true, show: describe,
+        fail: (refusal) => {
+            state.textContent = sentence(refusal.message);
+            if (!refusal.isTransient) source.interrupt(refusal);
+        },
+        clear: () => {
+            input.value = path;
+            state.textContent = "Connecting …";
+            rows.replaceChildren();
+            count = 0;
+        },
+    });
+    source.restart();
+    return { move: (next) => { path = next; source.restart(); } };
 }

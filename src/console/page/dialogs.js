@@ -1,8 +1,9 @@
 // dialogs.js -- asks for a login, or whether something is really meant.
-import { h } from "./dom.js";
+import { h, markFocus } from "./dom.js";
 import * as api from "./api.js";
 
 const dialog = document.getElementById("dialog");
+let restoreFocus = () => {}; // a refresh may replace the button that opened the dialog
 
 /** Open a dialog with a form. SUBMIT(form data) may throw: its message is shown, and the dialog stays. It stays too
  * if SUBMIT has opened another one. Returns its button. */
@@ -27,13 +28,21 @@ export function openForm(title, fields, button, submit, { danger = false, wide =
     h("div", { class: "buttons" }, button === "Close" ? null : h("button", { type: "button", onclick: () => dialog.close() }, "Cancel"), action));
     dialog.replaceChildren(form);
     dialog.classList.toggle("broad", wide);
-    if (!dialog.open) dialog.showModal();
+    if (!dialog.open) {
+        restoreFocus = markFocus(document.getElementById("main"));
+        dialog.showModal();
+    }
     const first = form.querySelector("input, textarea");
     (first || (wide ? action.previousSibling : action)).focus(); // a key that is still down confirms no preview
     return action;
 }
 
 window.addEventListener("hashchange", () => dialog.close());
+dialog.addEventListener("close", () => {
+    if (dialog.open) return;
+    if (dialog.contains(document.activeElement)) document.activeElement.blur();
+    restoreFocus();
+});
 
 export function sentence(text) {
     const whole = text.charAt(0).toUpperCase() + text.slice(1);

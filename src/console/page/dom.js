@@ -39,12 +39,33 @@ function flat(children) {
         child instanceof Node ? child : document.createTextNode(masked(String(child))));
 }
 
-/** Replace the content of ELEMENT, but only if KEY differs from the last one, so that nothing moves or loses focus. */
+/** Note the focus if it is inside ROOT. Returns a function that restores it after a redraw: to the same element, to
+ * the one that has replaced it, or else to FALLBACK(). */
+export function markFocus(root, fallback = () => root) {
+    const old = document.activeElement;
+    if (old === root || !root.contains(old)) return () => {};
+    const identity = (element) => element.getAttribute("href") ?? element.getAttribute("aria-label") ?? element.textContent;
+    const twins = () => [...root.querySelectorAll(old.localName)].filter((element) => identity(element) === identity(old));
+    const place = twins().indexOf(old);
+    return () => {
+        if (document.activeElement !== document.body) return;
+        const candidates = old.isConnected ? [old] : twins();
+        const target = candidates[place] ?? candidates[0] ?? fallback();
+        if (target.tabIndex < 0) target.tabIndex = -1;
+        target.focus({ preventScroll: true });
+    };
+}
+
+const keys = new WeakMap();
+
+/** Replace the content of ELEMENT, but only if KEY differs from the last one. The focus stays where it was. */
 export function fill(element, key, make) {
     const text = JSON.stringify(key);
-    if (element.dataset.key === text) return;
-    element.dataset.key = text;
+    if (keys.get(element) === text) return;
+    const restoreFocus = markFocus(element);
     element.replaceChildren(...flat([make()]));
+    keys.set(element, text);
+    restoreFocus();
 }
 
 const whole = new Intl.NumberFormat("en");
@@ -81,6 +102,11 @@ export function milliseconds(value) {
 
 export function clock(ms) {
     return new Date(ms).toLocaleTimeString("en-GB");
+}
+
+/** The time of day with the browser's zone: "14:03:07 GMT+8". */
+export function zonedClock(ms) {
+    return new Date(ms).toLocaleTimeString("en-GB", { timeZoneName: "short" });
 }
 
 /** Date and time, in the browser's zone. */

@@ -4,6 +4,7 @@
 // If these are too few, the reading starts again further back.
 import { h, date, number, pathForm, pathLink, plural, short } from "./dom.js";
 import * as api from "./api.js";
+import * as loader from "./loader.js";
 import { openLogin, sentence } from "./dialogs.js";
 import { diff } from "./diff.js";
 import { restoreMoment, restoreSubtree, restoreValue } from "./restore.js";
@@ -97,11 +98,11 @@ function item(row, path, story, reload) {
 }
 
 /** Add to ROWS who has made them; returns what is to be said of that. */
-async function nameClients(rows) {
+async function nameClients(rows, get) {
     const made = rows.filter((row) => row.session !== "0x0");
     if (made.length === 0) return "";
     try {
-        const { writers, missing } = await api.get("writers", { changes: made.map((row) => `${row.session}@${row.zxid}`).join(",") });
+        const { writers, missing } = await get("writers", { changes: made.map((row) => `${row.session}@${row.zxid}`).join(",") });
         writers.forEach((writer, i) => writer && made[i].client.append(
             h("b", {}, writer.identity ? [short(writer.identity, 60), " from "] : null, writer.address), " · "));
         return writers.includes(null) ? missing.map((one) => ` Clients of server ${one.server} may be unnamed: ${one.reason}.`).join("") : "";
@@ -117,15 +118,14 @@ export function open(main, path) {
     const actions = h("div", { class: "buttons" });
     const list = h("ol", { class: "past", "aria-label": "Changes" });
     const more = h("div", { class: "buttons" });
-    let current = null;
+    let current = null; // the story that was read last
     main.append(h("h1", {}, "History"), h("section", { class: "card" }, form, state, actions, list, more));
 
-    /** Read the changes between the zxids START and UNTIL into STORY; false: another reading has begun. */
+    /** Read the changes between the zxids START and UNTIL into STORY. */
     async function read(story, start, until) {
         story.isPartial = start > 0n;
         for (let after = hex(start), isAtEnd = false; !isAtEnd && !story.isCut;) {
-            const page = await api.get("history", { path, after, subtree: only.checked ? "" : "1" });
-            if (current !== story) return false;
+            const page = await story.get("history", { path, after, subtree: only.checked ? "" : "1" });
             if (page.skipped) story.forget();
             story.skipped = page.skipped || story.skipped;
             for (const change of page.changes) {
@@ -136,25 +136,24 @@ export function open(main, path) {
             isAtEnd = page.end;
             state.textContent = `Reading the log: ${plural(story.count, "change")} up to zxid ${after} …`;
         }
-        return true;
     }
 
     /** The last zxid up to ZXID that the log has, or 0. */
-    async function search(zxid) {
-        return zxid > 0n ? BigInt((await api.get("history", { path, after: hex(zxid), search: "1" })).next) : 0n;
+    async function search({ get }, zxid) {
+        return zxid > 0n ? BigInt((await get("history", { path, after: hex(zxid), search: "1" })).next) : 0n;
     }
 
-    /** Read enough changes before UNTIL into STORY to fill the page; false: another reading has begun. */
+    /** Read enough changes before UNTIL into STORY to fill the page. */
     async function readLast(story, until) {
-        let start = until ?? await search(ZXID_MAX);
+        let start = until ?? await search(story, ZXID_MAX);
         for (const step of STEPS_BACK) {
-            start = await search(start - step);
+            start = await search(story, start - step);
             if (start === 0n) break;
-            if (!await read(story, start, until)) return false;
-            if (story.hasOlder || story.isStopped) return true;
+            await read(story, start, until);
+            if (story.hasOlder || story.isStopped) return;
             Object.assign(story, new Story(), { isCut: false, skipped: undefined });
         }
-        return read(story, 0n, until);
+        await read(story, 0n, until);
     }
 
     function describe(story) {
@@ -164,7 +163,7 @@ export function open(main, path) {
             + (story.skipped ? ` The log begins after zxid ${story.skipped}.` : "");
     }
 
-    async function show(story) {
+    function show(story) {
         const rows = [...story.rows].reverse();
         const button = (text, onclick) => h("button", { type: "button", onclick }, text);
         list.replaceChildren(...rows.map((row) => item(row, path, story, () => load())));
@@ -174,27 +173,37 @@ export function open(main, path) {
         const until = story.hasOlder && BigInt(rows.at(-1).zxid) + (rows.at(-1).zxid === rows[0].zxid ? 0n : 1n);
         more.replaceChildren(...(story.hasOlder ? [button("Show older", () => load(until))] : []));
         state.textContent = describe(story);
-        const note = await nameClients(rows);
-        if (current === story) state.append(note);
+        nameClients(rows, story.get).then((note) => current === story && state.append(note));
     }
 
-    async function load(until = null) {
-        const story = new Story();
-        current = story;
-        input.value = path;
-        state.textContent = "Reading the log …";
-        list.replaceChildren();
-        more.replaceChildren();
-        actions.replaceChildren(h("button", { type: "button", onclick: () => { story.isCut = story.isStopped = true; } }, "Stop"));
-        try {
-            if (await readLast(story, until)) await show(story);
-        } catch (refusal) {
-            if (current !== story) return;
+    const source = loader.source({
+        show, timeoutMs: api.SCAN_TIMEOUT_MS,
+        read: async ({ get, argument: until = null }) => {
+            const story = Object.assign(new Story(), { get });
+            current = story;
+            state.textContent = "Reading the log …";
+            actions.replaceChildren(h("button", { type: "button", onclick: () => { story.isCut = story.isStopped = true; } }, "Stop"));
+            await readLast(story, until);
+            return story;
+        },
+        fail: (refusal) => {
+            clear();
             state.replaceChildren(h("span", { class: "error" }, sentence(refusal.message)));
             actions.replaceChildren(...([401, 403].includes(refusal.status) ? [h("button", { type: "button", class: "main", onclick: openLogin }, "Log in")] : []));
-        }
+        },
+        clear,
+    });
+
+    function clear() {
+        list.replaceChildren();
+        more.replaceChildren();
+    }
+
+    function load(until) {
+        input.value = path;
+        source.restart(until);
     }
 
     load();
-    return { move: (next) => { path = next; load(); }, refresh: () => load(), close: () => { current = null; } };
+    return { move: (next) => { path = next; load(); } };
 }

@@ -75,7 +75,7 @@ function summary(preview) {
 
 async function showPreview(path, at, done, isWanted) {
     const title = ["Restore ", short(path)];
-    const preview = await api.post("restore", { path, at });
+    const preview = await api.post("restore", { path, at }, undefined, { timeoutMs: api.SCAN_TIMEOUT_MS });
     if (!isWanted()) return;
     if (preview.total === 0) {
         tell(title, "It is as it was then, apart from ephemeral znodes and newer ones.");
@@ -88,7 +88,7 @@ async function showPreview(path, at, done, isWanted) {
     openForm(title, [summary(preview), partial, h("ol", { class: "past", tabindex: "0", "aria-label": "What would change" }, preview.changes.map(item),
         left > 0 ? h("li", { class: "empty" }, `and ${number(left)} more`) : null), again], "Restore", async () => {
         try {
-            await api.post("restore", { path, at: preview.at, confirm: preview.preview });
+            await api.post("restore", { path, at: preview.at, confirm: preview.preview }, undefined, { timeoutMs: api.SCAN_TIMEOUT_MS });
         } catch (refusal) {
             again.hidden = false;
             throw refusal;

@@ -1,7 +1,9 @@
 // settings.js -- lists the configuration: each key with the value in force and what set it.
-import { h, plural } from "./dom.js";
-import * as api from "./api.js";
+import { h, fill, plural } from "./dom.js";
+import * as loader from "./loader.js";
 import { sentence } from "./dialogs.js";
+
+const EVERY_MS = 10000;
 
 export function open(main) {
     const find = h("input", { type: "search", class: "find", placeholder: "Part of a name or value", "aria-label": "Find a setting", oninput: show, spellcheck: "false" });
@@ -24,14 +26,23 @@ export function open(main) {
         const chosen = answer.settings.filter((setting) => (all.checked || word !== "" || setting.source !== "default")
             && (setting.key.toLowerCase().includes(word) || (setting.value || "").toLowerCase().includes(word)));
         count.textContent = `${plural(chosen.length, "key")} of ${answer.settings.length}${answer.file ? `, lines are those of ${answer.file}` : ""}.`;
-        rows.replaceChildren(...chosen.map((setting) => h("tr", { class: setting.source === "default" ? "faint" : null }, h("th", { scope: "row" }, setting.key),
+        fill(rows, chosen, () => chosen.map((setting) => h("tr", { class: setting.source === "default" ? "faint" : null }, h("th", { scope: "row" }, setting.key),
             h("td", {}, setting.secret ? h("em", {}, "secret") : setting.value === null ? h("em", {}, "not set") : h("code", {}, setting.value)),
             h("td", {}, source(setting)))));
     }
 
-    api.get("settings").then((content) => {
-        answer = content;
-        show();
-    }, (refusal) => { count.textContent = sentence(refusal.message); });
+    loader.source({
+        everyMs: EVERY_MS,
+        read: ({ get }) => get("settings"),
+        show: (content) => {
+            answer = content;
+            show();
+        },
+        fail: (refusal) => {
+            answer = { settings: [] };
+            show();
+            count.textContent = sentence(refusal.message);
+        },
+    }).reload();
     return {};
 }

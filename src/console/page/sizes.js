@@ -24,12 +24,10 @@ function draw(du, by) {
 export function open(main, path) {
     const { form, input } = pathForm("sizes", "Count");
     const content = h("div", {});
-    const by = choice("Largest by", { memory: "memory", znodes: "znodes", bytes: "data" }, () => view.load());
+    const by = choice("Largest by", { memory: "memory", znodes: "znodes", bytes: "data" }, () => source.reload());
     main.append(h("h1", {}, "Sizes"), h("section", { class: "card" }, form, h("div", { class: "controls" }, by), content));
-    const view = shown(content, async () => {
-        const order = by.value;
-        input.value = path;
-        return { ...await api.get("du", { path, by: order }), order };
-    }, (du) => draw(du, du.order));
-    return { move: (next) => { path = next; view.load(); }, refresh: view.load, close: view.close };
+    input.value = path;
+    // Counting visits every znode of the subtree, so only the user repeats it.
+    const source = shown(content, ({ get }) => get("du", { path, by: by.value }), (du) => draw(du, by.value), { timeoutMs: api.SCAN_TIMEOUT_MS });
+    return { move: (next) => { input.value = path = next; source.restart(); } };
 }

@@ -1,39 +1,21 @@
-// survey.js -- what the views share that ask all servers: asking again and again, tables, and how a client is shown.
+// survey.js -- what the views share that ask all servers: their source, tables, and how a client is shown.
 import { h, endpoint, fill, plural, short } from "./dom.js";
 import * as api from "./api.js";
+import * as loader from "./loader.js";
 import { openForm, openLogin, sentence } from "./dialogs.js";
 
-/** Show in ELEMENT what DRAW makes of the answer to ASK(). Returns {load, close}; with EVERY_MS it is loaded again that long
- * after each answer, unless the page is hidden, or somebody is about to click in ELEMENT or copy from it. */
-export function shown(element, ask, draw, everyMs = 0) {
-    let turn = 0;
-    let timer = null;
-
-    function later() {
-        const isInUse = element.querySelector("a:hover, button:hover, :focus-visible") || (!getSelection().isCollapsed && element.contains(getSelection().anchorNode));
-        if (document.hidden || isInUse) timer = setTimeout(later, 500);
-        else load();
-    }
-
-    async function load() {
-        const mine = ++turn;
-        let isFinal = false;
-        clearTimeout(timer);
-        if (element.children.length === 0) element.append(h("p", { class: "empty" }, "Asking …"));
-        try {
-            const answer = await ask();
-            if (mine === turn) fill(element, [answer, api.mayWrite()], () => [missingNote(answer.missing), draw(answer)]);
-        } catch (refusal) {
-            const needsLogin = [401, 403].includes(refusal.status);
-            isFinal = refusal.status >= 400 && refusal.status < 500;
-            if (mine === turn) fill(element, [refusal.message, needsLogin], () => [h("p", { class: "error", role: "alert" }, sentence(refusal.message)),
-                needsLogin ? h("button", { type: "button", class: "main", onclick: openLogin }, "Log in") : null]);
-        }
-        if (mine === turn && everyMs > 0 && !isFinal) timer = setTimeout(later, everyMs);
-    }
-
-    load();
-    return { load, close: () => { turn++; clearTimeout(timer); } };
+/** Start and return a source (loader.js) that shows in ELEMENT what DRAW makes of the result of READ. OPTIONS are
+ * further options of the source. */
+export function shown(element, read, draw, options) {
+    const source = loader.source({
+        ...options, element, read,
+        show: (answer) => fill(element, [answer, api.mayWrite()], () => [missingNote(answer.missing), draw(answer)]),
+        fail: (refusal) => fill(element, [refusal.message, refusal.status], () => [h("p", { class: "error", role: "alert" }, sentence(refusal.message)),
+            [401, 403].includes(refusal.status) ? h("button", { type: "button", class: "main", onclick: openLogin }, "Log in") : null]),
+        clear: () => fill(element, null, () => h("p", { class: "empty" }, "Asking …")),
+    });
+    source.restart();
+    return source;
 }
 
 function missingNote(missing = []) {
@@ -82,8 +64,8 @@ function outcome(result) {
     return result.address === null ? "it is not connected to a server that responded" : "it is still there; try again";
 }
 
-/** A button that ends the session of CLIENT or closes its connection, after a question; then DONE is called. */
-export function kickButton(client, done) {
+/** A button that ends the session of CLIENT or closes its connection, after a question. */
+export function kickButton(client) {
     const option = (value, words) => h("label", { class: "option" }, h("input", { type: "radio", name: "close", value, checked: value === "" }), h("span", {}, words));
     const ask = () => openForm(`Kick ${client.session}?`, [
         client.address ? h("p", { class: "name" }, endpoint(client.address, client.port), client.identity ? [", ", short(client.identity)] : null) : null,
@@ -92,7 +74,6 @@ export function kickButton(client, done) {
         option("1", ["Only close its connection", h("small", {}, "The client may connect again, and keeps its session.")]),
     ], "Kick", async (data) => {
         const failure = outcome(await api.post("kick", { id: client.session, close: data.get("close") }));
-        done();
         if (failure) throw new Error(failure);
     }, { danger: true });
     return api.mayWrite() && client.session ? h("button", { type: "button", class: "danger", "aria-label": `Kick ${client.session}`, onclick: ask }, "Kick") : null;

@@ -1,6 +1,5 @@
 // top.js -- shows which clients and paths keep the ensemble busy, and its slowest requests, live.
 import { h, bytes, milliseconds, number, pathLink, short, span } from "./dom.js";
-import * as api from "./api.js";
 import { choice, clientCell, kickButton, share, shown, table } from "./survey.js";
 
 const EVERY_MS = 2000;
@@ -30,12 +29,12 @@ function section(title, columns, rows) {
     return h("section", { class: "card" }, h("h2", {}, title), rows.length === 0 ? h("p", { class: "empty" }, "None") : table(title, columns, rows));
 }
 
-function draw(top, reload) {
+function draw(top) {
     const mostly = ["Mostly", request, "wide text"];
     const path = (row) => (row.path ? [pathLink(row.path), row.below ? h("small", {}, "others below it") : null] : h("span", { class: "faint" }, "hidden"));
     return [h("dl", { class: "facts" }, Object.entries(measures).map(([name, [head, format]]) => h("div", {}, h("dt", {}, head), h("dd", {}, format(top.total[name]))))),
         h("p", { class: "faint" }, `Of all servers, over the last ${span(top.window_ms)}; watches are those held now.`),
-        section("Clients", [["Client", clientCell], ...figures(top), mostly, ["", (row) => kickButton(row, reload), "action"]], top.clients),
+        section("Clients", [["Client", clientCell], ...figures(top), mostly, ["", (row) => kickButton(row), "action"]], top.clients),
         section("Paths", [["Path", path], ...figures(top), ["Mostly", (row) => [row.operation, row.address ? ` from ${row.address}` : null], "wide text"]], top.paths),
         h("div", { class: "pair" }, section("Addresses", [["Address", (row) => row.address], sortedColumn(top)], top.addresses),
             section("Identities", [["Identity", (row) => (row.identity ? short(row.identity) : h("span", { class: "faint" }, "no login"))], sortedColumn(top)], top.identities)),
@@ -45,12 +44,13 @@ function draw(top, reload) {
 
 export function open(main) {
     const content = h("div", {});
-    const by = choice("Most", { requests: "requests", bytes: "bytes", errors: "errors", events: "events", watches: "watches" }, () => view.load());
-    const pause = h("input", { type: "checkbox", onchange: () => (pause.checked ? view.close() : view.load()) });
+    const resume = () => {
+        pause.checked = source.isPaused = false;
+        source.reload();
+    };
+    const by = choice("Most", { requests: "requests", bytes: "bytes", errors: "errors", events: "events", watches: "watches" }, resume);
+    const pause = h("input", { type: "checkbox", onchange: () => { if (pause.checked) source.isPaused = true; else resume(); } });
     main.append(h("h1", {}, "Top"), h("div", { class: "line controls" }, by, h("label", { class: "check" }, pause, "Pause")), content);
-    const view = shown(content, () => {
-        pause.checked = false;
-        return api.get("top", { by: by.value });
-    }, (top) => draw(top, () => view.load()), EVERY_MS);
-    return { refresh: view.load, close: view.close };
+    const source = shown(content, ({ get }) => get("top", { by: by.value }), draw, { everyMs: EVERY_MS });
+    return {};
 }

@@ -1,11 +1,15 @@
 // tree.js -- shows the znodes as a tree that loads what is opened, and beside it the chosen znode.
 //
 // The tree follows the pattern of WAI-ARIA: one item has the focus, the arrow keys move it, Enter chooses.  Children come
-// in pages of 200, so a znode with 100,000 of them opens as fast as any other.
-import { h, number, plural, treeLink } from "./dom.js";
+// in pages of 200, so a znode with 100,000 of them opens as fast as any other. A refresh reads the open znodes only.
+import { h, fill, markFocus, number, plural, treeLink } from "./dom.js";
 import * as api from "./api.js";
+import * as loader from "./loader.js";
 import { sentence } from "./dialogs.js";
 import { openZnode } from "./znode.js";
+
+const EVERY_MS = 5000;
+const SEARCH_EVERY_MS = 30000; // a search reads all children
 
 const join = (parent, name) => (parent === "/" ? "" : parent) + "/" + name;
 
@@ -16,8 +20,13 @@ function steps(path) {
 }
 
 export function open(main, firstPath) {
-    const items = new Map(); // path -> {element, row, group, expand}
-    let chosen = null;
+    const items = new Map(); // path -> {path, level, element, row, group, more, mayOpen}
+    const opened = new Map(); // path -> how many pages of its children are wanted
+    let listings = new Map(); // path -> {children, pages, more, found, error}, of the open znodes as last read
+    let chosen = null; // its path
+    let isRevealed = false; // the chosen znode was scrolled into view
+    let znode = null; // the sources of the chosen znode and of the search
+    let search = null;
     const detail = h("section", { class: "card znode", "aria-label": "Znode" });
     const find = h("input", {
         type: "search", class: "find", "aria-label": "Find a znode", autocomplete: "off", spellcheck: "false", autocapitalize: "none",
@@ -28,138 +37,178 @@ export function open(main, firstPath) {
     main.append(h("div", { class: "split" },
         h("section", { class: "card browser", "aria-label": "Tree" }, find, found, list), detail));
 
-    /** A line of the tree; KNOWN is what the list of children tells, or null. */
-    function item(path, name, level, known) {
-        const mayOpen = known === null || known.children > 0;
+    // ---- reading ----
+
+    /** The wanted pages of the children of PATH, after those in KNOWN. A rejection is part of the result. */
+    async function readListing(get, path, known = { children: [], pages: 0, more: true }) {
+        let listing = known;
+        try {
+            while (listing.more && listing.pages < (opened.get(path) ?? 1)) {
+                const page = await get("children", { path, after: listing.children.at(-1)?.name });
+                listing = { ...page, children: [...listing.children, ...page.children], pages: listing.pages + 1 };
+            }
+            return listing;
+        } catch (refusal) {
+            if (!(refusal instanceof api.Refusal) || refusal.isTransient) throw refusal;
+            return { children: [], found: 0, more: false, error: refusal.message, isMissing: refusal.status === 404 };
+        }
+    }
+
+    /** The listings of all open znodes that are visible; those in KNOWN are not read again. */
+    async function read({ get, argument: known = new Map() }) {
+        const result = new Map();
+        const visit = async (path) => {
+            const listing = { ...await readListing(get, path, known.get(path)), extra: null };
+            const next = steps(chosen).find((_, i, all) => all[i - 1] === path);
+            result.set(path, listing);
+            if (!opened.has(path) || listing.isMissing) return listing;
+            for (const child of listing.children) {
+                const below = join(path, child.name);
+                if (opened.has(below) && (child.children > 0 || (child.children === null && chosen.startsWith(below + "/")))) await visit(below);
+            }
+            if (next && (listing.more || listing.error) && !listing.children.some((child) => join(path, child.name) === next)) {
+                const { isMissing, error, found: count } = await visit(next); // on a later page, or below an unreadable znode
+                if (!isMissing) listing.extra = { name: next.slice(next.lastIndexOf("/") + 1), children: error ? null : count };
+            }
+            return listing;
+        };
+        await visit("/");
+        return result;
+    }
+
+    // ---- drawing ----
+
+    function item(path, name, level) {
         const group = h("ul", { role: "group", hidden: true });
-        const row = h("div", { class: "row", style: null }, h("span", { class: mayOpen ? "arrow" : "arrow none", "aria-hidden": "true" }),
-            h("span", { class: "name" }, name),
-            known && known.ephemeral ? h("span", { class: "tag", title: "deleted with its session" }, "ephemeral") : null,
-            known && known.children === null ? h("span", { class: "tag", title: "its ACL does not let you read it" }, "no access") : null,
-            known && known.children > 0 ? h("small", {}, number(known.children)) : null);
-        const element = h("li", {
-            role: "treeitem", tabindex: "-1", "aria-level": level, "aria-selected": "false", "aria-label": name,
-            "aria-expanded": mayOpen ? "false" : null,
-        }, row, group);
-        const entry = { path, element, row, group, level, mayOpen, isLoaded: false };
+        const row = h("div", { class: "row" });
+        const element = h("li", { role: "treeitem", tabindex: "-1", "aria-level": level, "aria-label": name }, row, group);
+        const entry = { path, element, row, group, level, more: null, mayOpen: true };
         row.addEventListener("click", (event) => {
             if (event.target.classList.contains("arrow")) toggle(entry);
-            else location.hash = treeLink(path);
+            else go(path);
         });
         items.set(path, entry);
         return entry;
     }
 
-    /** Add a page of children after the last one, and the button for the next. */
-    async function load(entry, after) {
-        const page = await api.get("children", { path: entry.path, after });
-        entry.isLoaded = true;
-        if (page.children.length === 0 && !after) entry.group.append(h("li", { class: "none", role: "none" }, "no children"));
-        for (const child of page.children) {
-            const path = join(entry.path, child.name);
-            const old = items.get(path);
-            if (old && old.element.isConnected) continue;
-            entry.group.append(item(path, child.name, entry.level + 1, child).element);
-        }
-        if (page.more) {
-            const last = page.children[page.children.length - 1].name;
-            const shown = page.from + page.children.length;
-            const more = h("li", { role: "none", class: "more" }, h("button", {
-                type: "button",
-                onclick: async () => {
-                    more.remove();
-                    await attempt(() => load(entry, last));
-                },
-            }, `Show more (${number(shown)} of ${number(page.found)})`));
-            entry.group.append(more);
-        }
+    /** The last line of the children of ENTRY: the button for the next page, or why there are none. */
+    function lastLine(entry, listing) {
+        if (!listing.more) return listing.children.length > 0 ? [] : [h("li", { class: "none", role: "none" }, listing.error ? sentence(listing.error) : "no children")];
+        entry.more ??= h("li", { role: "none", class: "more" }, h("button", {
+            type: "button",
+            onclick: () => {
+                opened.set(entry.path, listings.get(entry.path).pages + 1);
+                source.extend(listings);
+            },
+        }));
+        entry.more.firstChild.textContent = `Show more (${number(listing.children.length)} of ${number(listing.found)})`;
+        return [entry.more];
     }
 
-    async function expand(entry) {
-        if (!entry.isLoaded) await load(entry);
-        entry.group.hidden = false;
-        entry.element.setAttribute("aria-expanded", "true");
+    /** Update ENTRY and all below it in place; KNOWN is what its parent's listing says about it. */
+    function drawItem(entry, { name, children, ephemeral }) {
+        const { path, element, group } = entry;
+        const listing = listings.get(path);
+        entry.mayOpen = path === "/" || children > 0 || Boolean(listing?.extra);
+        const isOpen = entry.mayOpen && opened.has(path) && listing !== undefined;
+        fill(entry.row, [entry.mayOpen, children, ephemeral], () => [h("span", { class: entry.mayOpen ? "arrow" : "arrow none", "aria-hidden": "true" }),
+            h("span", { class: "name" }, name),
+            ephemeral ? h("span", { class: "tag", title: "deleted with its session" }, "ephemeral") : null,
+            children === null ? h("span", { class: "tag", title: "its ACL does not let you read it" }, "no access") : null,
+            children > 0 ? h("small", {}, number(children)) : null]);
+        element.setAttribute("aria-selected", String(path === chosen));
+        if (entry.mayOpen) element.setAttribute("aria-expanded", String(isOpen));
+        else element.removeAttribute("aria-expanded");
+        group.hidden = !isOpen;
+        const lines = !isOpen ? [] : [...[listing.extra ?? [], listing.children].flat().map((child) => {
+            const below = items.get(join(path, child.name)) ?? item(join(path, child.name), child.name, entry.level + 1);
+            drawItem(below, child);
+            return below.element;
+        }), ...lastLine(entry, listing)];
+        const wanted = new Set(lines);
+        for (const line of [...group.children]) if (!wanted.has(line)) line.remove();
+        let next = group.firstChild;
+        for (const line of lines)
+            if (line === next) next = next.nextSibling;
+            else group.insertBefore(line, next);
     }
+
+    function draw() {
+        const around = [...items.values()].filter((entry) => entry.element.contains(document.activeElement));
+        const restoreFocus = markFocus(list, () => around.findLast((entry) => entry.element.isConnected).element);
+        drawItem(root, { name: "/" });
+        for (const [path, entry] of items) if (!entry.element.isConnected) items.delete(path);
+        restoreFocus();
+        if (!isRevealed && items.has(chosen)) {
+            isRevealed = true;
+            focusable(items.get(chosen));
+            items.get(chosen).row.scrollIntoView({ block: "nearest" });
+        }
+        if (!list.querySelector('[tabindex="0"]')) focusable(around.findLast((entry) => entry.element.isConnected) ?? root);
+    }
+
+    // ---- what the user does ----
 
     function collapse(entry) {
-        entry.group.hidden = true;
-        entry.element.setAttribute("aria-expanded", "false");
+        opened.delete(entry.path);
+        draw();
+    }
+
+    /** Read the children of PATH again, and those of znodes that have just been opened. */
+    function reread(path) {
+        source.extend(new Map([...listings].filter(([other]) => other !== path && items.get(other)?.group.hidden === false)));
     }
 
     function toggle(entry) {
         if (!entry.mayOpen) return;
-        if (entry.group.hidden) attempt(() => expand(entry));
-        else collapse(entry);
-    }
-
-    async function attempt(work) {
-        try {
-            await work();
-        } catch (refusal) {
-            found.replaceChildren(h("p", { class: "error" }, sentence(refusal.message)));
+        if (!entry.group.hidden) {
+            collapse(entry);
+            return;
         }
+        opened.set(entry.path, 1);
+        reread(entry.path);
     }
 
-    /** Load PATH anew: its parent may have been asked before it existed, or it was deleted. */
-    async function reload(path) {
-        const entry = items.get(path);
-        if (!entry) return;
-        entry.group.replaceChildren();
-        for (const key of [...items.keys()]) if (key !== path && key.startsWith(path === "/" ? "/" : path + "/")) items.delete(key);
-        entry.isLoaded = false;
-        entry.mayOpen = true;
-        entry.row.querySelector(".arrow").classList.remove("none");
-        await attempt(() => expand(entry));
+    function go(path) {
+        if (path === chosen) choose(path);
+        else location.hash = treeLink(path);
     }
 
     /** Open the tree down to PATH, and show that znode. */
-    async function choose(path) {
+    function choose(path) {
         find.placeholder = `/path, or part of a name below ${path}`;
-        const isThere = openZnode(detail, path, { reload });
-        for (const step of steps(path).slice(0, -1)) {
-            const entry = items.get(step);
-            if (!entry) break;
-            await attempt(() => expand(entry));
+        if (path === chosen) znode.reload();
+        else {
+            znode?.close();
+            znode = openZnode(detail, path);
         }
-        let entry = items.get(path);
-        const parent = items.get(steps(path).at(-2));
-        if (!entry && parent && await isThere) { /* on a later page of its parent */
-            entry = item(path, path.slice(path.lastIndexOf("/") + 1), parent.level + 1, null);
-            parent.group.prepend(entry.element);
-        }
-        if (chosen) chosen.element.setAttribute("aria-selected", "false");
-        chosen = entry || chosen;
-        if (!entry) return;
-        entry.element.setAttribute("aria-selected", "true");
-        focusable(entry);
-        entry.row.scrollIntoView({ block: "nearest" });
-        if (entry.mayOpen) await attempt(() => expand(entry));
-    }
-
-    /** Load everything anew after a login or its end: ACLs may allow more, or less. */
-    async function refresh() {
-        found.replaceChildren();
-        await reload("/");
-        await choose(detail.dataset.path);
+        chosen = path;
+        isRevealed = false;
+        for (const step of steps(path)) if (!opened.has(step)) opened.set(step, 1);
+        draw();
+        if (items.has(path) && !items.get(path).mayOpen) reread(steps(path).at(-2)); // it may no longer be a leaf
+        else if (items.has(path)) reread(path);
+        else source.reload();
     }
 
     /** Go to a path, or list the children of the chosen znode whose name has the word. */
-    async function lookUp() {
+    function lookUp() {
         const word = find.value.trim();
-        const parent = chosen ? chosen.path : "/";
-        found.replaceChildren();
-        if (word.startsWith("/")) {
-            location.hash = treeLink(word.length > 1 ? word.replace(/\/+$/, "") : word);
-            return;
-        }
-        if (word === "") return;
-        await attempt(async () => {
-            const page = await api.get("children", { path: parent, search: word, limit: 50 });
-            found.replaceChildren(
+        const parent = steps(chosen).findLast((step) => items.has(step));
+        search?.close();
+        fill(found, null, () => []);
+        if (word.startsWith("/")) go(word.length > 1 ? word.replace(/\/+$/, "") : word);
+        if (word.startsWith("/") || word === "") return;
+        search = loader.source({
+            element: found, everyMs: SEARCH_EVERY_MS,
+            read: ({ get }) => get("children", { path: parent, search: word, limit: 50 }),
+            show: (page) => fill(found, page, () => [
                 h("p", {}, page.found === 0 ? `No child of ${parent} has “${word}” in its name.`
                     : `${plural(page.found, "child", "children")} of ${parent} with “${word}”${page.more ? ", the first 50" : ""}:`),
-                h("ul", {}, page.children.map((child) => h("li", {}, h("a", { href: treeLink(join(parent, child.name)) }, child.name)))));
+                h("ul", {}, page.children.map((child) => h("li", {}, h("a", { href: treeLink(join(parent, child.name)) }, child.name))))]),
+            fail: (refusal) => fill(found, refusal.message, () => h("p", { class: "error" }, sentence(refusal.message))),
         });
+        search.reload();
     }
 
     // ---- keys ----
@@ -188,7 +237,7 @@ export function open(main, firstPath) {
             if (!entry.group.hidden) collapse(entry);
             else target = element.parentElement.closest("[role=treeitem]");
         } else if (event.key === "Enter" || event.key === " ") {
-            location.hash = treeLink(entry.path);
+            go(entry.path);
         } else if (!(event.key in targets)) return;
         event.preventDefault();
         if (!target) return;
@@ -196,7 +245,15 @@ export function open(main, firstPath) {
         target.focus();
     }
 
-    list.append(item("/", "/", 1, null).element);
+    const root = item("/", "/", 1);
+    const source = loader.source({
+        read, element: list, everyMs: EVERY_MS,
+        show: (result) => {
+            listings = result;
+            draw();
+        },
+    });
+    list.append(root.element);
     choose(firstPath);
-    return { move: choose, refresh };
+    return { move: choose };
 }

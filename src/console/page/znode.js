@@ -1,9 +1,12 @@
 // znode.js -- shows one znode: value as text, JSON or hex, stat, ACL, who watches it; and changes it where that is allowed.
-import { h, number, bytes, date, span, treeLink, viewLink, watched } from "./dom.js";
+import { h, fill, number, bytes, date, span, treeLink, viewLink, watched } from "./dom.js";
 import * as api from "./api.js";
+import * as loader from "./loader.js";
 import { field, openForm, openLogin, sentence } from "./dialogs.js";
 import { aclList, editAcl } from "./acl.js";
 import { SHOWN_MAX, decode, hexOf, jsonOf, textOf } from "./values.js";
+
+const EVERY_MS = 3000;
 
 /** The bytes that a text of hexadecimal digits stands for. */
 function bytesOfHex(text) {
@@ -14,7 +17,8 @@ function bytesOfHex(text) {
 
 // ---- the value ----
 
-function valuePart(znode) {
+/** CHOICE.form keeps the form that the user has chosen when the value changes. */
+function valuePart(znode, choice) {
     if (znode.data === null || znode.data === "") return h("p", { class: "empty" }, znode.data === null ? "No data (null)" : "No data (0 bytes)");
     const value = decode(znode.data);
     const shown = value.slice(0, SHOWN_MAX);
@@ -24,12 +28,13 @@ function valuePart(znode) {
     const output = h("pre", { class: "value", tabindex: "0", "aria-label": "Value" });
     const buttons = Object.entries(forms).map(([name, content]) => h("button", {
         type: "button", "aria-pressed": "false", disabled: content === null, title: content === null ? `The value is not ${name === "JSON" ? "JSON, or too long" : "text"}` : null,
-        onclick: (event) => {
-            for (const button of buttons) button.setAttribute("aria-pressed", String(button === event.currentTarget));
-            output.textContent = content;
-        },
+        onclick: () => press(choice.form = name),
     }, name));
-    buttons[json !== null ? 1 : text !== null ? 0 : 2].click();
+    const press = (name) => {
+        for (const button of buttons) button.setAttribute("aria-pressed", String(button.textContent === name));
+        output.textContent = forms[name];
+    };
+    press([choice.form, "JSON", "Text", "Hex"].find((name) => typeof forms[name] === "string"));
     return h("div", {}, h("div", { class: "forms", role: "group", "aria-label": "Show the value as" }, buttons,
         h("small", {}, bytes(value.length), value.length > SHOWN_MAX ? `, the first ${bytes(SHOWN_MAX)} are shown` : "")), output);
 }
@@ -48,14 +53,14 @@ function statPart({ stat, kind, ttl_ms: ttl }) {
     return h("dl", { class: "stat" }, rows.map(([name, value, more]) => h("div", {}, h("dt", {}, name), h("dd", {}, value, " ", h("small", {}, more)))));
 }
 
-function aclPart(znode, show) {
+function aclPart(znode) {
     if (znode.acl === null) return h("p", {}, "You have no permission to read it.");
     return h("div", {}, aclList(znode.acl),
-        api.mayWrite() ? h("button", { type: "button", onclick: () => editAcl(znode, show) }, "Edit the ACL") : null);
+        api.mayWrite() ? h("button", { type: "button", onclick: () => editAcl(znode) }, "Edit the ACL") : null);
 }
 
-async function watcherPart(path) {
-    const { watchers, more } = await api.get("watchers", { path });
+function watcherPart({ watchers, more, error }) {
+    if (error) return h("p", {}, sentence(error));
     if (watchers.length === 0) return h("p", {}, "Nobody who is connected to this server.");
     return h("ul", { class: "plain" }, watchers.map((one) => h("li", {}, h("a", { href: `#/sessions/${one.session}` }, one.session), ` from ${one.address}: `,
         watched(one))), more ? h("li", {}, "and more") : null);
@@ -71,40 +76,37 @@ function editor(value) {
         (text !== null ? new TextEncoder().encode(data.get("value").replace(/\r\n/g, "\n")) : bytesOfHex(data.get("value"))) };
 }
 
-function edit(znode, show) {
+function edit(znode) {
     const { area, read } = editor(znode.data === null ? null : decode(znode.data));
     openForm(`Change ${znode.path}`, area, `Save version ${znode.stat.version + 1}`, async (data) => {
         await api.put("znode", { path: znode.path, version: String(znode.stat.version) }, read(data));
-        await show();
     });
 }
 
-function create(znode, show, tree) {
+function create(znode) {
     const { area, read } = editor(null);
     openForm(`New child of ${znode.path}`, [field("Name", h("input", { name: "name", required: true, pattern: "[^/]+", spellcheck: "false", autocapitalize: "none" })), area,
         h("label", { class: "check" }, h("input", { type: "checkbox", name: "private" }), "Only I may read and change it")],
     "Create", async (data) => {
         const path = (znode.path === "/" ? "" : znode.path) + "/" + data.get("name");
         await api.post("znode", { path, private: data.get("private") ? "1" : "" }, read(data));
-        await tree.reload(znode.path);
         location.hash = treeLink(path);
     });
 }
 
-function drop(znode, tree) {
+function drop(znode) {
     openForm(`Delete ${znode.path}?`, h("p", {}, `Its value has ${bytes(znode.stat.dataLength)}. It can be restored only while it is in the logs.`), "Delete", async () => {
         await api.remove("znode", { path: znode.path, version: String(znode.stat.version) });
         const parent = znode.path.slice(0, znode.path.lastIndexOf("/")) || "/";
         location.hash = treeLink(parent);
-        await tree.reload(parent);
     }, { danger: true });
 }
 
-function actions(znode, show, tree) {
+function actions(znode) {
     if (!api.mayWrite()) return null;
-    return h("div", { class: "buttons" }, h("button", { type: "button", onclick: () => edit(znode, show) }, "Change"),
-        h("button", { type: "button", onclick: () => create(znode, show, tree) }, "New child"),
-        znode.path === "/" ? null : h("button", { type: "button", class: "danger", onclick: () => drop(znode, tree) }, "Delete"));
+    return h("div", { class: "buttons" }, h("button", { type: "button", onclick: () => edit(znode) }, "Change"),
+        h("button", { type: "button", onclick: () => create(znode) }, "New child"),
+        znode.path === "/" ? null : h("button", { type: "button", class: "danger", onclick: () => drop(znode) }, "Delete"));
 }
 
 // ---- all together ----
@@ -115,30 +117,37 @@ function title(path) {
         i === names.length - 1 ? h("span", {}, name) : h("a", { href: treeLink("/" + names.slice(0, i + 1).join("/")) }, name)]));
 }
 
-/** Show the znode at PATH in ELEMENT; false: there is none. */
-export async function openZnode(element, path, tree) {
-    element.dataset.path = path;
-    let isThere = true;
-    const show = async () => {
-        let content;
-        try {
-            const znode = await api.get("znode", { path });
-            const watchers = h("div", {}, "…");
-            watcherPart(path).then((part) => watchers.replaceChildren(part), (refusal) => watchers.replaceChildren(sentence(refusal.message)));
-            content = [title(path), actions(znode, show, tree), valuePart(znode), statPart(znode),
-                h("h2", {}, "Permissions"), aclPart(znode, show), h("h2", {}, "Watchers"), watchers,
-                h("p", { class: "links" }, [["history", "History"], ["sizes", "Sizes"], ["locks", "Locks"], ["changes", "Follow changes"]].map(
-                    ([view, words]) => h("a", { href: viewLink(view, path) }, words)))];
-        } catch (refusal) {
-            isThere = refusal.status !== 404;
-            content = [title(path), h("p", { class: "error" }, sentence(refusal.message)),
-                refusal.status === 404 ? h("p", {}, h("a", { href: viewLink("history", path) }, "Check its history")) : null,
-                refusal.status === 401 ? h("button", { type: "button", class: "main", onclick: () => api.refreshMe().then(openLogin) }, "Log in") : null,
-                refusal.status === 403 && !api.me.login && !api.me.refusal ? h("p", {}, "This browser is known to the server by its address only.") : null,
-                refusal.status === 0 ? h("button", { type: "button", onclick: show }, "Try again") : null];
-        }
-        if (element.dataset.path === path) element.replaceChildren(...content.flat().filter(Boolean));
-    };
-    await show();
-    return isThere;
+function links(path) {
+    return h("p", { class: "links" }, [["history", "History"], ["sizes", "Sizes"], ["locks", "Locks"], ["changes", "Follow changes"]].map(
+        ([view, words]) => h("a", { href: viewLink(view, path) }, words)));
+}
+
+function failurePart(path, refusal) {
+    return [h("p", { class: "error" }, sentence(refusal.message)),
+        refusal.status === 404 ? h("p", {}, h("a", { href: viewLink("history", path) }, "Check its history")) : null,
+        refusal.status === 401 ? h("button", { type: "button", class: "main", onclick: () => api.refreshMe().then(openLogin) }, "Log in") : null,
+        refusal.status === 403 && !api.me.login && !api.me.refusal ? h("p", {}, "This browser is known to the server by its address only.") : null];
+}
+
+/** Show the znode at PATH in ELEMENT, and return its source (loader.js). Each part is redrawn only when it changes, so
+ * a long value keeps its scroll position. A dialog keeps the znode with which it was opened. */
+export function openZnode(element, path) {
+    const [body, buttons, value, stat, acl, watchers] = Array.from({ length: 6 }, () => h("div", {}));
+    const choice = { form: null };
+    element.replaceChildren(title(path), body);
+    const source = loader.source({
+        element, everyMs: EVERY_MS,
+        read: async ({ get }) => [await get("znode", { path }), await get("watchers", { path }).catch((refusal) => ({ error: refusal.message }))],
+        show: ([znode, watching]) => {
+            fill(body, null, () => [buttons, value, stat, h("h2", {}, "Permissions"), acl, h("h2", {}, "Watchers"), watchers, links(path)]);
+            fill(buttons, [znode.stat, api.mayWrite()], () => actions(znode));
+            fill(value, znode.data, () => valuePart(znode, choice));
+            fill(stat, [znode.stat, znode.kind], () => statPart(znode));
+            fill(acl, [znode.acl, znode.stat, api.mayWrite()], () => aclPart(znode));
+            fill(watchers, watching, () => watcherPart(watching));
+        },
+        fail: (refusal) => fill(body, [refusal.message, api.me.login], () => failurePart(path, refusal)),
+    });
+    source.reload();
+    return source;
 }
