@@ -371,7 +371,7 @@ static void on_answer(void *baton, int32_t code, zk_str_t body)
 
     check_time(lock, now_ms);
     if (code == ZK_CODE_OK && is_multi(lock->errand))
-        code = zk_multi_code(body);
+        code = zk_multi_code(body, &(size_t){0});
     if (code == ZK_CODE_CONNECTION_LOSS || code == ZK_CODE_OPERATION_TIMEOUT || code == ZK_CODE_SESSION_MOVED ||
         code == ZK_CODE_NOT_READ_ONLY || code == ZK_CODE_THROTTLED_OP) {
         lock->retry_at_ms = now_ms + RETRY_MS;

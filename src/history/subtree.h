@@ -74,9 +74,6 @@ const char *zk_subtree_path(zk_subtree_t *put, const zk_subtree_item_t *item);
 /* Has the writing failed because a client changed a znode after it was compared? */
 bool zk_subtree_was_overtaken(const zk_subtree_t *put);
 
-/* The permissions that ACL gives to anybody. */
-int32_t zk_subtree_perms(const zk_acl_vector_t *acl);
-
 /* Write the differences.  *TRANSACTIONS receives how many were written, also after a failure: only
  * if it is 0 nothing was changed. */
 apr_status_t zk_subtree_write(zk_subtree_t *put, int64_t *transactions, zk_note_t *note);

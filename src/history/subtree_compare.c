@@ -116,16 +116,6 @@ static void on_data(void *baton, size_t i, int32_t code, zk_str_t body)
     }
 }
 
-int32_t zk_subtree_perms(const zk_acl_vector_t *acl)
-{
-    int32_t perms = 0;
-    int32_t i;
-
-    for (i = 0; i < acl->count; i++)
-        perms |= acl->items[i].perms;
-    return perms;
-}
-
 static void on_acl(void *baton, size_t i, int32_t code, zk_str_t body)
 {
     compare_t *compare = baton;
@@ -141,7 +131,7 @@ static void on_acl(void *baton, size_t i, int32_t code, zk_str_t body)
         failed(compare, i, ZK_CODE_MARSHALLING_ERROR);
     } else {
         item->has_other_acl = !zk_acl_matches(&zk_znode_acl(item->znode)->acl, &answer.acl);
-        item->perms = zk_subtree_perms(&answer.acl);
+        item->perms = zk_acl_perms(&answer.acl);
         item->aversion = answer.stat.aversion;
     }
 }

@@ -11,6 +11,7 @@
 
 #include <string.h>
 
+#include "wire/acl.h"
 #include "wire/batch.h"
 #include "wire/code.h"
 #include "wire/opcode.h"
@@ -47,7 +48,7 @@ static int32_t needed_perms(const zk_subtree_item_t *item)
 /* Is an interim ACL both necessary and possible? */
 static bool needs_interim_acl(const zk_subtree_item_t *item)
 {
-    int32_t old = zk_subtree_perms(old_acl(item));
+    int32_t old = zk_acl_perms(old_acl(item));
     int32_t needed = needed_perms(item);
 
     if (item->is_above && !item->is_missing)
@@ -59,7 +60,7 @@ static bool needs_interim_acl(const zk_subtree_item_t *item)
 /* What the interim ACL of ITEM has to add to the old one; 0 without one. */
 static int32_t added_perms(const zk_subtree_item_t *item)
 {
-    return needs_interim_acl(item) ? needed_perms(item) & ~zk_subtree_perms(old_acl(item)) : 0;
+    return needs_interim_acl(item) ? needed_perms(item) & ~zk_acl_perms(old_acl(item)) : 0;
 }
 
 /* The old ACL of ITEM with what an interim one adds, until the next call. */

@@ -3,6 +3,15 @@
 
 #include <string.h>
 
+int32_t zk_acl_perms(const zk_acl_vector_t *acl)
+{
+    int32_t perms = 0;
+
+    for (int32_t i = 0; i < acl->count; i++)
+        perms |= acl->items[i].perms;
+    return perms;
+}
+
 static bool is_masked(const zk_id_t *shown)
 {
     return zk_str_equal_c(shown->scheme, "digest") && shown->id.length >= 2 &&

@@ -6,6 +6,9 @@
 
 #include "wire/records.h"
 
+/* The permissions that ACL gives to anybody. */
+int32_t zk_acl_perms(const zk_acl_vector_t *acl);
+
 /* Does SHOWN lack a hash?  Writing such an ACL would lock out the users of that password. */
 bool zk_acl_is_masked(const zk_acl_vector_t *shown);
 

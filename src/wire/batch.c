@@ -61,7 +61,7 @@ static void on_written(void *baton, size_t count, int32_t code, zk_str_t body)
     size_t cause = 0;
 
     if (code == ZK_CODE_OK && count > 1)
-        code = zk_multi_failure(body, &cause);
+        code = zk_multi_code(body, &cause);
     batch->transactions += code == ZK_CODE_OK;
     for (size_t i = 0; i < count; i++)
         settle(batch, code, i == cause || cause >= count);

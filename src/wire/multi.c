@@ -233,7 +233,7 @@ void zk_multi_error_encode(zk_buffer_t *buffer, int32_t err)
 }
 
 /* The entries of a failed multi are all errors, those before the failed operation with code 0. */
-int32_t zk_multi_failure(zk_str_t body, size_t *operation)
+int32_t zk_multi_code(zk_str_t body, size_t *operation)
 {
     zk_reader_t reader = zk_reader(body.data, zk_str_size(body));
     zk_multi_header_t header;
@@ -247,11 +247,4 @@ int32_t zk_multi_failure(zk_str_t body, size_t *operation)
         at_end = ZK_CODE_RUNTIME_INCONSISTENCY;
     }
     return ZK_CODE_MARSHALLING_ERROR;
-}
-
-int32_t zk_multi_code(zk_str_t body)
-{
-    size_t operation;
-
-    return zk_multi_failure(body, &operation);
 }

@@ -92,10 +92,8 @@ void zk_multi_end_encode(zk_buffer_t *buffer);
 /* Append an error entry: header {-1, not done, ERR} and ErrorResponse{ERR}. */
 void zk_multi_error_encode(zk_buffer_t *buffer, int32_t err);
 
-/* The result of a multi whose answer has BODY: the code of the operation that has failed, or ZK_CODE_OK. */
-int32_t zk_multi_code(zk_str_t body);
-
-/* The same; *OPERATION receives the index of that operation, or one beyond the last if the answer names none. */
-int32_t zk_multi_failure(zk_str_t body, size_t *operation);
+/* The result of a multi whose answer has BODY: the code of the operation that has failed, or ZK_CODE_OK.
+ * *OPERATION receives its index, or one beyond the last if the answer names none. */
+int32_t zk_multi_code(zk_str_t body, size_t *operation);
 
 #endif

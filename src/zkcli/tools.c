@@ -11,6 +11,7 @@
 #include "client/requests.h"
 #include "zkcli/commands.h"
 #include "zkcli/print.h"
+#include "wire/acl.h"
 #include "wire/code.h"
 #include "wire/codec.h"
 #include "wire/opcode.h"
@@ -225,45 +226,48 @@ bool zk_cli_is_connected(const zk_shell_t *shell)
     return state == ZK_CLIENT_CONNECTED || state == ZK_CLIENT_CONNECTED_READ_ONLY;
 }
 
-/* Looks upwards until a parent is there, then creates downwards.  A server checks the right to create before it looks
- * whether the znode exists, so creating from the top would be refused wherever the root is protected. */
-int32_t zk_cli_create_parents(zk_shell_t *shell, const char *path, zk_acl_vector_t acl, const char **where)
+/* Climbs until a parent exists, and then descends.  A server checks the right to create before it looks whether the
+ * znode exists, so creating from the top would be refused wherever the root is protected.  A parent's ACL is read anew
+ * each time, because another client may have created that parent. */
+int32_t zk_cli_create_with_parents(zk_shell_t *shell, zk_str_t path, zk_str_t data, const zk_acl_vector_t *given,
+                                   const char **where)
 {
-    const char *last = strrchr(path, '/');
-    const char *end = last;
-    zk_arena_t *arena = zk_arena_create();
-    bool is_descending = false;
-    int32_t code = ZK_CODE_OK;
+    int32_t end = path.length, code;
 
-    while (end != path) {
-        zk_str_t parent = zk_str_n(path, (size_t)(end - path));
+    for (;;) {
+        zk_acl_vector_t acl = given != NULL ? *given : (zk_acl_vector_t){0, NULL};
+        zk_str_t znode = {path.data, end}, parent = zk_cli_parent_of(znode);
 
-        zk_arena_reset(arena);
-        code = is_descending ? zk_client_create_node(shell->client, parent, ZK_STR_NULL, acl, ZK_CREATE_PERSISTENT, 0,
-                                                     NULL, arena)
-                             : zk_client_exists(shell->client, parent, false, NULL, arena);
-        if (code == ZK_CODE_NO_NODE && !is_descending) {
-            const char *above = end - 1;
-
-            while (*above != '/')
-                above--;
-            is_descending = above == path;
-            end = is_descending ? end : above;
-            continue;
+        code = given != NULL ? ZK_CODE_OK : zk_client_get_acl(shell->client, parent, &acl, NULL, shell->arena);
+        if (code == ZK_CODE_NO_AUTH || (given == NULL && code == ZK_CODE_OK && zk_acl_is_masked(&acl))) {
+            zk_buffer_printf(&shell->err, "cannot copy the ACL of %.*s, which the server hides without the permission "
+                             "a; use create with an ACL\n", (int)parent.length, parent.data);
+            code = ZK_CODE_NO_AUTH;
         }
-        if (code == ZK_CODE_NODE_EXISTS || (code == ZK_CODE_NO_AUTH && !is_descending))
-            code = ZK_CODE_OK; /* created by another client, or there and not to be read */
-        if (code != ZK_CODE_OK || end == last)
+        if (code == ZK_CODE_OK)
+            code = zk_client_create_node(shell->client, znode, end == path.length ? data : ZK_STR_NULL, acl,
+                                         ZK_CREATE_PERSISTENT, 0, NULL, shell->arena);
+        if (code == ZK_CODE_NO_NODE && parent.length > 1)
+            end = parent.length;
+        else if (end < path.length && (code == ZK_CODE_OK || code == ZK_CODE_NODE_EXISTS))
+            end += 1 + (int32_t)strcspn(path.data + end + 1, "/");
+        else
             break;
-        is_descending = true;
-        end = strchr(end + 1, '/');
     }
-    zk_arena_destroy(arena);
-    *where = apr_pstrmemdup(shell->scratch, path, (size_t)(end - path));
+    *where = apr_pstrmemdup(shell->scratch, path.data, (size_t)end);
     return code;
 }
 
 /* ---- paths ---- */
+
+zk_str_t zk_cli_parent_of(zk_str_t path)
+{
+    int32_t length = path.length - 1;
+
+    while (length > 1 && path.data[length] != '/')
+        length--;
+    return zk_str_n(path.data, (size_t)length);
+}
 
 void zk_cli_print_line(zk_shell_t *shell, zk_str_t text)
 {

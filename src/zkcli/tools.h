@@ -55,9 +55,10 @@ bool zk_cli_path_is_valid(zk_shell_t *shell, const char *path, bool is_sequentia
 /* Parse the ACL in TEXT.  Wrong parts are reported and left out, as in upstream; false if -q forbids that. */
 bool zk_cli_take_acl(zk_shell_t *shell, zk_acl_vector_t *acl, const char *text);
 
-/* Create the missing znodes above PATH, persistent, without data and with ACL; needs no rights at those that exist
- * but for the lowest.  *WHERE is the znode of a code other than OK. */
-int32_t zk_cli_create_parents(zk_shell_t *shell, const char *path, zk_acl_vector_t acl, const char **where);
+/* Create PATH with DATA, and its missing parents without data.  Each gets ACL, or that of its parent if ACL is NULL.
+ * PATH is followed by a NUL or a slash.  *WHERE is the znode of a code other than OK. */
+int32_t zk_cli_create_with_parents(zk_shell_t *shell, zk_str_t path, zk_str_t data, const zk_acl_vector_t *acl,
+                                   const char **where);
 
 /* The version to expect: option -v, else positional WORD (the form of 3.4) if it is a number, else
  * -1.  False after printing an error. */
@@ -101,6 +102,9 @@ int zk_cli_compare_names(const void *a, const void *b);
 
 /* Is PATH equal to ROOT or below it?  False if ROOT is null. */
 bool zk_cli_is_below(zk_str_t path, zk_str_t root);
+
+/* A view of the parent of PATH; empty for "/". */
+zk_str_t zk_cli_parent_of(zk_str_t path);
 
 /* PARENT/CHILD, followed by a NUL, valid until the command ends. */
 zk_str_t zk_cli_join_path(zk_shell_t *shell, zk_str_t parent, zk_str_t child);

@@ -81,15 +81,6 @@ static void close_file(export_t *export, bool is_whole)
         apr_file_remove(export->part, apr_file_pool_get(export->file));
 }
 
-static int complain_of_file(zk_shell_t *shell, const export_t *export)
-{
-    char why[128];
-
-    apr_strerror(export->rv, why, sizeof(why));
-    zk_buffer_printf(&shell->err, "export: cannot write '%s': %s\n", export->name, why);
-    return ZK_CLI_FAILED;
-}
-
 static bool take_znode(void *baton, const zk_export_line_t *line, const zk_stat_t *stat)
 {
     export_t *export = baton;
@@ -105,20 +96,19 @@ static int write_file(zk_export_walk_t *walk, const char *name)
 {
     zk_shell_t *shell = walk->shell;
     export_t export = {.shell = shell, .name = name};
+    zk_note_t note;
     bool is_whole;
 
-    if (!open_file(shell, &export))
-        return complain_of_file(shell, &export);
     zk_export_write(&export.lines, &(zk_export_line_t){.type = ZK_CLI_LINE_FIRST, .root = zk_str(walk->root)});
-    is_whole = zk_export_walk(walk, take_znode, &export);
+    is_whole = open_file(shell, &export) && zk_export_walk(walk, take_znode, &export);
     if (is_whole) {
         zk_export_write(&export.lines, &(zk_export_line_t){.type = ZK_CLI_LINE_LAST, .znodes = walk->znodes});
         write_lines(shell, &export, 0);
     }
     close_file(&export, is_whole);
     zk_buffer_free(&export.lines);
-    if (export.rv != APR_SUCCESS)
-        return complain_of_file(shell, &export);
+    if (zk_note(&note, export.rv, "export: cannot write '%s'", name != NULL ? name : "-") != APR_SUCCESS)
+        return zk_cli_complain(shell, note.text);
     return is_whole ? ZK_CLI_OK : ZK_CLI_FAILED;
 }
 

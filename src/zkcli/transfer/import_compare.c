@@ -67,16 +67,6 @@ bool zk_import_knows(const zk_import_t *import, zk_str_t path)
     return state_of(import, path) != NULL;
 }
 
-/* Empty for "/". */
-static zk_str_t parent_of(zk_str_t path)
-{
-    int32_t length = path.length - 1;
-
-    while (length > 1 && path.data[length] != '/')
-        length--;
-    return zk_str_n(path.data, (size_t)length);
-}
-
 static parent_state_t *share_state(comparison_t *comparison, bool is_missing, zk_acl_vector_t acl)
 {
     zk_set_acl_request_t record = {zk_str(""), acl, is_missing};
@@ -150,7 +140,7 @@ static bool is_inside(const zk_import_t *import, zk_str_t path)
 static void add(comparison_t *comparison, const zk_export_line_t *line, bool is_ancestor)
 {
     zk_import_t *import = comparison->import;
-    const parent_state_t *parent = state_of(import, parent_of(line->path));
+    const parent_state_t *parent = state_of(import, zk_cli_parent_of(line->path));
     zk_get_data_request_t data = {
         zk_client_path_absolute(zk_client_chroot(import->shell->client), line->path, comparison->group_arena), false};
     zk_get_acl_request_t acl = {data.path};
@@ -195,10 +185,10 @@ static void leave_out(comparison_t *comparison, zk_str_t path)
 static void add_line(comparison_t *comparison, const zk_export_line_t *line)
 {
     zk_import_t *import = comparison->import;
-    zk_str_t path = line->path, above = parent_of(path);
+    zk_str_t path = line->path, above = zk_cli_parent_of(path);
 
     while (above.length > 0 && !zk_import_knows(import, above))
-        above = parent_of(above);
+        above = zk_cli_parent_of(above);
     if (zk_import_knows(import, path)) {
         zk_import_reject(import, import->lines.number, "%.*s occurs twice, or after a znode below it",
                          (int)path.length, path.data);
@@ -232,7 +222,7 @@ static parent_state_t *create_missing(comparison_t *comparison, compared_t *znod
 {
     zk_import_t *import = comparison->import;
     zk_import_change_t *change = &znode->change;
-    zk_str_t path = change->write.path, above = parent_of(path);
+    zk_str_t path = change->write.path, above = zk_cli_parent_of(path);
     const parent_state_t *parent = state_of(import, above);
     zk_acl_vector_t acl = change->write.acl.count > 0 ? change->write.acl : import->default_acl;
     parent_state_t *state;

@@ -17,19 +17,6 @@
 #include "wire/code.h"
 #include "wire/opcode.h"
 
-/* Print ACL in one line, as setAcl and create take it. */
-static void print_acl_argument(zk_buffer_t *out, const zk_acl_vector_t *acl)
-{
-    for (int32_t i = 0; i < acl->count; i++) {
-        const zk_acl_t *entry = &acl->items[i];
-
-        zk_buffer_printf(out, "%s%.*s:%.*s:", i > 0 ? "," : "", (int)zk_str_size(entry->id.scheme),
-                         entry->id.scheme.data, (int)zk_str_size(entry->id.id), entry->id.id.data);
-        zk_cli_print_permissions(out, entry->perms);
-    }
-    zk_buffer_append(out, "\n", 1);
-}
-
 /* BATON is the command's arguments. */
 static bool print_acl_of(zk_shell_t *shell, const zk_cli_znode_t *znode, void *baton)
 {
@@ -46,10 +33,12 @@ static bool print_acl_of(zk_shell_t *shell, const zk_cli_znode_t *znode, void *b
     }
     if (is_recursive)
         zk_buffer_printf(&shell->out, "%s\t", znode->path.data);
-    if (is_recursive || shell->options.is_quiet)
-        print_acl_argument(&shell->out, &znode->acl);
-    else
+    if (is_recursive || shell->options.is_quiet) {
+        zk_cli_print_acl_entries(&shell->out, &znode->acl);
+        zk_buffer_append(&shell->out, "\n", 1);
+    } else {
         zk_cli_print_acl(&shell->out, &znode->acl);
+    }
     zk_cli_print_stat_if_asked(shell, baton, &znode->stat);
     return true;
 }
@@ -78,51 +67,26 @@ static void keep_path(zk_shell_t *shell, zk_str_t path, void *baton)
         apr_pstrdup(shell->scratch, path.data);
 }
 
-typedef struct acl_change {
-    zk_shell_t *shell;
-    const apr_array_header_t *paths;
-    apr_array_header_t *lost; /* the paths whose requests were in flight when the connection was lost */
-} acl_change_t;
-
-static void report_acl(zk_shell_t *shell, const char *path, int32_t code)
+static void on_acl_set(void *codes, size_t item, int32_t code, zk_str_t body)
 {
-    if (shell->options.is_quiet)
-        zk_cli_finish(shell, code, path);
-    else if (code != ZK_CODE_OK) /* no line end, as in upstream */
-        zk_cli_print_code(&shell->out, code, path);
-}
-
-static void on_acl_set(void *baton, size_t item, int32_t code, zk_str_t body)
-{
-    const acl_change_t *change = baton;
-    const char *path = APR_ARRAY_IDX(change->paths, item, const char *);
-
     (void)body;
-    if (code == ZK_CODE_CONNECTION_LOSS)
-        APR_ARRAY_PUSH(change->lost, const char *) = path;
-    else
-        report_acl(change->shell, path, code);
+    ((int32_t *)codes)[item] = code;
 }
 
-/* Wait for all responses, and repeat the lost requests.  These go one by one, so that a failed attempt to reconnect
- * skips only one znode. */
-static void finish_acls(zk_pipeline_t *pipeline, zk_acl_vector_t acl, int32_t version)
+/* Report the response CODE for PATH.  A lost request is repeated first, by itself, so that a failed attempt to
+ * reconnect skips only one znode. */
+static void finish_acl(zk_shell_t *shell, const char *path, zk_acl_vector_t acl, int32_t version, int32_t code)
 {
-    const acl_change_t *change = pipeline->baton;
-    zk_shell_t *shell = change->shell;
-
-    zk_pipeline_finish(pipeline);
-    for (int i = 0; i < change->lost->nelts; i++) {
-        const char *path = APR_ARRAY_IDX(change->lost, i, const char *);
-        int32_t code;
-
+    if (code == ZK_CODE_CONNECTION_LOSS) {
         zk_arena_reset(shell->arena);
         code = zk_client_set_acl(shell->client, zk_str(path), acl, version, NULL, shell->arena);
         if (code == ZK_CODE_NO_AUTH || code == ZK_CODE_BAD_VERSION) /* the first request may be the cause */
             code = ZK_CODE_CONNECTION_LOSS;
-        report_acl(shell, path, code);
     }
-    apr_array_clear(change->lost);
+    if (shell->options.is_quiet)
+        zk_cli_finish(shell, code, path);
+    else if (code != ZK_CODE_OK) /* no line end, as in upstream */
+        zk_cli_print_code(&shell->out, code, path);
 }
 
 /* setAcl -R: PATH and everything below it; znodes that refuse are named and skipped.  The whole
@@ -130,8 +94,7 @@ static void finish_acls(zk_pipeline_t *pipeline, zk_acl_vector_t acl, int32_t ve
 static int set_acl_below(zk_shell_t *shell, const char *path, const char *text, int32_t version)
 {
     apr_array_header_t *paths = apr_array_make(shell->scratch, 64, sizeof(const char *));
-    acl_change_t change = {shell, paths, apr_array_make(shell->scratch, 1, sizeof(const char *))};
-    zk_pipeline_t pipeline = {.channel = zk_client_channel(shell->client), .baton = &change};
+    zk_pipeline_t pipeline = {.channel = zk_client_channel(shell->client)};
     zk_buffer_t repeated = ZK_BUFFER_INIT; /* messages that were printed already */
     zk_arena_t *kept = zk_arena_create();
     zk_acl_vector_t acl;
@@ -144,6 +107,7 @@ static int set_acl_below(zk_shell_t *shell, const char *path, const char *text, 
     if (code == ZK_CODE_OK)
         code = zk_cli_visit_below(shell, path, false, keep_path, paths, &path);
     zk_cli_parse_acl(&acl, text, &repeated, kept);
+    pipeline.baton = apr_pcalloc(shell->scratch, (size_t)paths->nelts * sizeof(code));
     for (i = 0; i < paths->nelts && code == ZK_CODE_OK; i++) {
         zk_set_acl_request_t request = {zk_str(APR_ARRAY_IDX(paths, i, const char *)), acl, version};
 
@@ -151,10 +115,10 @@ static int set_acl_below(zk_shell_t *shell, const char *path, const char *text, 
         zk_arena_reset(shell->arena);
         request.path = zk_client_path_absolute(zk_client_chroot(shell->client), request.path, shell->arena);
         zk_pipeline_send(&pipeline, ZK_OP_SET_ACL, &zk_record_set_acl_request, &request, on_acl_set, (size_t)i);
-        if (change.lost->nelts > 0)
-            finish_acls(&pipeline, acl, version);
     }
-    finish_acls(&pipeline, acl, version);
+    zk_pipeline_finish(&pipeline);
+    for (i = 0; i < paths->nelts && code == ZK_CODE_OK; i++)
+        finish_acl(shell, APR_ARRAY_IDX(paths, i, const char *), acl, version, ((int32_t *)pipeline.baton)[i]);
     zk_buffer_free(&repeated);
     zk_arena_destroy(kept);
     return zk_cli_finish(shell, code, path);

@@ -84,14 +84,6 @@ static int32_t send_create(zk_shell_t *shell, const zk_create_ttl_request_t *req
                                  request->ttl, created, shell->arena);
 }
 
-static bool lets_create(const zk_acl_vector_t *acl)
-{
-    for (int32_t i = 0; i < acl->count; i++)
-        if ((acl->items[i].perms & ZK_PERM_CREATE) != 0)
-            return true;
-    return false;
-}
-
 /* Send REQUEST, whose path a NUL follows.  With -p, missing parents get its ACL: with an open one, everybody could
  * delete the znode. */
 static int create(zk_shell_t *shell, const zk_arguments_t *arguments, const zk_create_ttl_request_t *request)
@@ -103,11 +95,13 @@ static int create(zk_shell_t *shell, const zk_arguments_t *arguments, const zk_c
     if (code == ZK_CODE_NO_NODE && zk_arguments_has(arguments, "p")) {
         const char *parent = path;
 
-        if (!lets_create(&request->acl))
+        if ((zk_acl_perms(&request->acl) & ZK_PERM_CREATE) == 0)
             return zk_cli_refuse(shell, "-p gives missing parents the same ACL, and this one lets nobody create a "
                                         "child: add the permission c, or create the parent first");
-        code = zk_cli_create_parents(shell, path, request->acl, &parent);
-        if (code != ZK_CODE_OK)
+        if (strrchr(path, '/') != path)
+            code = zk_cli_create_with_parents(shell, zk_cli_parent_of(request->path), ZK_STR_NULL, &request->acl,
+                                              &parent);
+        if (code != ZK_CODE_OK && code != ZK_CODE_NODE_EXISTS && parent != path)
             return zk_cli_finish(shell, code, parent);
         code = send_create(shell, request, &created);
     }
@@ -241,41 +235,10 @@ int zk_cli_run_get(zk_shell_t *shell, const zk_arguments_t *arguments)
     return print_data(shell, arguments, path, data, &stat);
 }
 
-/* Create PATH with DATA, and its missing parents.  Each gets the ACL of its parent, which is read anew, because another
- * client may have created that parent.  Climbs until a parent exists, and then descends. */
-static int32_t create_like_parent(zk_shell_t *shell, const char *path, zk_str_t data)
-{
-    size_t size = strlen(path), end = size;
-
-    for (;;) {
-        size_t slash = end - 1;
-        zk_acl_vector_t acl;
-        int32_t code;
-
-        while (path[slash] != '/')
-            slash--;
-        code = zk_client_get_acl(shell->client, zk_str_n(path, slash > 0 ? slash : 1), &acl, NULL, shell->arena);
-        if (code == ZK_CODE_NO_AUTH || (code == ZK_CODE_OK && zk_acl_is_masked(&acl))) {
-            zk_buffer_printf(&shell->err, "cannot copy the ACL of %.*s, which the server hides without the permission "
-                             "a; use create with an ACL\n", slash > 0 ? (int)slash : 1, path);
-            return ZK_CODE_NO_AUTH;
-        }
-        if (code == ZK_CODE_OK)
-            code = zk_client_create_node(shell->client, zk_str_n(path, end), end == size ? data : ZK_STR_NULL, acl,
-                                         ZK_CREATE_PERSISTENT, 0, NULL, shell->arena);
-        if (code == ZK_CODE_NO_NODE && slash > 0)
-            end = slash;
-        else if (end < size && (code == ZK_CODE_OK || code == ZK_CODE_NODE_EXISTS))
-            end += 1 + strcspn(path + end + 1, "/");
-        else
-            return code;
-    }
-}
-
 int zk_cli_run_set(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
     bool has_file = zk_arguments_has(arguments, "file");
-    const char *path;
+    const char *path, *where;
     zk_str_t data;
     zk_stat_t stat;
     int32_t version;
@@ -295,7 +258,7 @@ int zk_cli_run_set(zk_shell_t *shell, const zk_arguments_t *arguments)
         return ZK_CLI_FAILED;
     code = zk_client_set_data(shell->client, zk_str(path), data, version, &stat, shell->arena);
     while (code == ZK_CODE_NO_NODE && zk_arguments_has(arguments, "p") && path[1] != '\0') {
-        code = create_like_parent(shell, path, data);
+        code = zk_cli_create_with_parents(shell, zk_str(path), data, NULL, &where);
         if (code == ZK_CODE_OK && zk_client_exists(shell->client, zk_str(path), false, &stat, shell->arena) != code)
             return ZK_CLI_OK; /* created, but there is no stat to print */
         if (code != ZK_CODE_NODE_EXISTS)

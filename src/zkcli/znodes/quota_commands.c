@@ -168,8 +168,8 @@ static const char *find_conflict(zk_shell_t *shell, const char *path, int32_t *c
 /* Create PATH with DATA, unless it exists already. */
 static int32_t ensure(zk_shell_t *shell, const char *path, zk_str_t data)
 {
-    int32_t code = zk_client_create_node(shell->client, zk_str(path), data, zk_client_acl_open(),
-                                         ZK_CREATE_PERSISTENT, 0, NULL, shell->arena);
+    const zk_acl_vector_t open = zk_client_acl_open();
+    int32_t code = zk_cli_create_with_parents(shell, zk_str(path), data, &open, &path);
 
     return code == ZK_CODE_NODE_EXISTS ? ZK_CODE_OK : code;
 }
@@ -208,11 +208,7 @@ static int32_t write_quota(zk_shell_t *shell, const char *path, const zk_quota_t
         now.has_count_hard = now.has_count_hard || quota->count_hard > -1;
         now.has_bytes_hard = now.has_bytes_hard || quota->bytes_hard > -1;
     } else if (is_new) {
-        const char *where;
-
-        code = zk_cli_create_parents(shell, limits, zk_client_acl_open(), &where);
-        if (code == ZK_CODE_OK)
-            code = ensure(shell, limits, quota_text(shell, &now));
+        code = ensure(shell, limits, quota_text(shell, &now));
         if (code == ZK_CODE_OK)
             code = ensure(shell, stats, quota_text(shell, &use));
     }
