@@ -16,6 +16,7 @@ from harness.web import with_admin
 VIEWS = [('', '.status', 'standalone'), ('tree/a', '.value', 'first'), ('history/a', '.past', 'first'),
          ('top', '.facts', 'Requests/s'), ('sizes/', '.survey', '/a'), ('locks/', 'main', 'Nobody holds'),
          ('sessions', '.all', 'digest:super'), ('changes/a', 'main', 'Waiting for'), ('settings', '.settings', 'line')]
+HIDE = 'Object.defineProperty(document, "hidden", {value: true, configurable: true})'
 TICKS = 'const done = arguments[0]; let left = 4; setInterval(() => --left || done(), 250)'
 
 
@@ -196,6 +197,17 @@ def test_a_refresh_keeps_an_edit_and_its_version(browser, alone):
     browser.find('.value', '6d 69 6e 65')
 
 
+def test_the_tree_shows_what_the_user_creates_and_deletes(browser, alone):
+    open_as_super(browser, alone, 'tree/a')
+    browser.click('.znode button', 'New child')
+    browser.type('dialog [name=name]', 'child')
+    browser.click('dialog button.main')
+    browser.find('[aria-label=child][aria-selected=true]')
+    browser.click('.znode button', 'Delete')
+    browser.click('dialog button.danger')
+    browser.find('[aria-label=a][aria-selected=true]:not([aria-expanded])')
+
+
 def test_top_refreshes_with_the_focus_on_a_link_until_it_is_paused(browser, alone):
     client = Client(alone)
     client.get('/a', watch=True)
@@ -209,6 +221,20 @@ def test_top_refreshes_with_the_focus_on_a_link_until_it_is_paused(browser, alon
     browser.click('.controls input')
     browser.find('#read-time', 'Paused')
     assert 'top' not in requests_after(browser, 3000)
+
+
+def test_waiting_for_a_hung_member_does_not_count_as_an_expensive_query(browser, ours):
+    shown, hung = content.consoles([ours] * 3).followers()
+    open_as_super(browser, shown, 'top')
+    browser.find('.facts')
+    browser.driver.execute_script(HIDE)  # no refresh is in flight when the clock skips
+    with hung.paused():
+        browser.click('#refresh')
+        browser.find('.note', 'Server %d has not answered' % hung.sid)
+        browser.skip(30000)
+        count = len(browser.requests())
+        browser.driver.execute_async_script('delete document.hidden;' + TICKS)
+        assert any('/top' in one for one in browser.requests()[count:])
 
 
 def test_locks_shows_that_a_session_has_released_its_lock(browser, ensemble):
@@ -245,7 +271,7 @@ def test_an_ended_session_does_not_look_alive(browser, ensemble):
 def test_a_hidden_tab_sends_nothing(browser, alone):
     browser.open(url(alone, '#/settings'))
     browser.find('#read-time', 'Read at')
-    browser.driver.execute_script('Object.defineProperty(document, "hidden", {value: true, configurable: true})')
+    browser.driver.execute_script(HIDE)
     assert requests_after(browser, 3600000) == []
     count = len(browser.requests())
     browser.driver.execute_script('delete document.hidden')

@@ -68,16 +68,18 @@ class Source {
     }
 
     async #read(argument, isPartial) {
-        const { read, show, fail, everyMs = Infinity, timeoutMs } = this.options;
+        const { read, show, fail, hasWaited, everyMs = Infinity, timeoutMs } = this.options;
         this.#controller?.abort();
         const { signal } = (this.#controller = new AbortController());
         const get = (name, query) => api.get(name, query, { signal, timeoutMs });
         const startedAt = Date.now();
         const started = performance.now();
         let error = null;
+        let factor = PAUSE_FACTOR;
         this.isReading = true;
         try {
             const data = await read({ get, signal, argument });
+            if (hasWaited?.(data)) factor = 1;
             if (!signal.aborted) show(data);
         } catch (thrown) {
             error = thrown;
@@ -85,7 +87,7 @@ class Source {
         if (signal.aborted) return;
         const isRejected = error instanceof api.Refusal && !error.isTransient && fail !== undefined;
         const now = performance.now();
-        const backoffMs = this === heartbeat ? 0 : Math.min(PAUSE_FACTOR * (now - started), PAUSE_MS_MAX);
+        const backoffMs = this === heartbeat ? 0 : Math.min(factor * (now - started), PAUSE_MS_MAX);
         this.isReading = false;
         if (error !== null && !isRejected) {
             this.failure = error;
@@ -109,6 +111,7 @@ class Source {
  *   clear()                        removes the data, for `restart`. Optional.
  *   everyMs                        the shortest pause between refreshes. Without it, only the user refreshes.
  *   element                        refreshes wait while the user selects text or aims at a button in it. Optional.
+ *   hasWaited(data)                true if the read was slow because it waited, not because it was costly. Optional.
  *   isLive                         the data is a stream, and is current as long as the heartbeat is. Optional.
  *   timeoutMs                      of each request, instead of the default. Optional. */
 export function source(options) {

@@ -9,6 +9,7 @@ import { openForm, openLogin, sentence } from "./dialogs.js";
 export function shown(element, read, draw, options) {
     const source = loader.source({
         ...options, element, read,
+        hasWaited: (answer) => answer.missing?.length > 0,
         show: (answer) => fill(element, [answer, api.mayWrite()], () => [missingNote(answer.missing), draw(answer)]),
         fail: (refusal) => fill(element, [refusal.message, refusal.status], () => [h("p", { class: "error", role: "alert" }, sentence(refusal.message)),
             [401, 403].includes(refusal.status) ? h("button", { type: "button", class: "main", onclick: openLogin }, "Log in") : null]),

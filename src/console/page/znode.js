@@ -85,7 +85,7 @@ function edit(znode) {
 
 function create(znode) {
     const { area, read } = editor(null);
-    openForm(`New child of ${znode.path}`, [field("Name", h("input", { name: "name", required: true, pattern: "[^/]+", spellcheck: "false", autocapitalize: "none" })), area,
+    openForm(`New child of ${znode.path}`, [field("Name", h("input", { name: "name", required: true, pattern: "[^\\/]+", spellcheck: "false", autocapitalize: "none" })), area,
         h("label", { class: "check" }, h("input", { type: "checkbox", name: "private" }), "Only I may read and change it")],
     "Create", async (data) => {
         const path = (znode.path === "/" ? "" : znode.path) + "/" + data.get("name");
