@@ -413,6 +413,11 @@ def tutorial(reader, box):
     reader.answer('zkcli', '0] ', 'quit')
 
 
+@scene('working-with-data.md')
+def working_with_data(reader, box):
+    standalone(box)
+
+
 @scene('zkcli.md')
 def zkcli(reader, box):
     box.run('zktool certs create certs --server zk1.example.org --client client && cp certs/ca.pem . && '
