@@ -383,6 +383,7 @@ apr_status_t zk_config_apply_text(zk_config_t *config, const char *name, const c
     if (all->nelts > CONFIG_KEYS_MAX)
         return zk_note(note, ZK_E_CONFIG, "'%s': more than %d keys", name, CONFIG_KEYS_MAX);
     config->text = zk_str_n(apr_pstrmemdup(config->pool, text, size), size);
+    config->defines = apr_array_copy(config->pool, config->properties);
     config->entries = zk_properties_last(all, config->pool);
     say_duplicates(config, all);
     for (i = 0; i < config->entries->nelts; i++) {

@@ -133,6 +133,7 @@ typedef struct zk_config {
 
     zk_str_t text;                  /* of zoo.cfg as read, secrets included; null without one */
     apr_array_header_t *properties; /* of zk_config_property_t, in order of first appearance */
+    apr_array_header_t *defines;    /* the same before zoo.cfg replaced some; NULL without a file */
     apr_array_header_t *entries;    /* of zk_property_t: zoo.cfg as read, each key once */
     apr_array_header_t *unread;     /* of zk_config_unread_t, for zk_config_survey_scripts; otherwise NULL */
     const char *bad_options;        /* why a JVM would refuse those of the environment; NULL: no */
@@ -268,17 +269,17 @@ const char *zk_config_text(const zk_config_t *config, const char *key);
  * does not know KEY. */
 bool zk_config_may_show(const char *key);
 
+/* VALUE of KEY as it may be shown, perhaps in POOL: *** replaces the rest from a secret on.  NULL: all is hidden. */
+const char *zk_config_show_value(const char *key, const char *value, apr_pool_t *pool);
+
+/* True if KEY with VALUE is an unknown word alone.  It may be a password that has slipped into a line of its own. */
+bool zk_config_is_stray(const char *key, const char *value, apr_pool_t *pool);
+
 /* Does the name of KEY, which this server need not know, say that its value is a secret? */
 bool zk_config_names_secret(const char *key);
 
 /* The text of zoo.cfg with *** for each value that may not be shown; in POOL.  NULL without such a file. */
 const char *zk_config_show_text(const zk_config_t *config, apr_pool_t *pool);
-
-typedef enum zk_config_from {
-    ZK_CONFIG_FROM_DEFAULT,
-    ZK_CONFIG_FROM_FILE,
-    ZK_CONFIG_FROM_PROPERTY /* -D, on the command line or in the environment */
-} zk_config_from_t;
 
 /* Whether a setting protects, and whether it should be equal on all members; see MARK in config.def. */
 typedef enum zk_config_mark {
@@ -305,8 +306,6 @@ typedef struct zk_config_value {
     const char *text; /* NULL: it has none, or it is secret */
     bool is_secret;
     zk_config_mark_t mark;
-    zk_config_from_t from;
-    int line; /* of zoo.cfg; 0: it is not there */
 } zk_config_value_t;
 
 /* Visit every key that has a field, in the order of config.def, with the value in force.  Texts are in POOL. */

@@ -79,6 +79,19 @@ void zk_config_set_defaults(zk_config_t *config);
 apr_status_t zk_config_set(zk_config_t *config, const config_key_t *key, const char *value,
                            const config_place_t *place, zk_note_t *note);
 
+/* ---- values.c ---- */
+/* The value of KEY in the fields of CONFIG, in POOL; NULL: none.  zk_config_adopt may be writing the field. */
+const char *zk_config_field_text(const zk_config_t *config, const config_key_t *key, apr_pool_t *pool);
+
+/* ---- show.c ---- */
+/* Is NAME accepted only for how it begins?  Then the rest may be mistyped, unless it is the user's choice. */
+bool zk_config_has_unknown_end(const char *name);
+
+/* ---- reload.c ---- */
+bool zk_config_is_reloadable(const char *key);
+/* True if the server changes the line of KEY when it saves a server list.  IS_KEPT: the file still has that line. */
+bool zk_config_is_rewritten(const char *key, bool is_kept);
+
 /* ---- path.c ---- */
 /* Reject a path that is ambiguous; warn of relative paths, and of those that ZooKeeper reads differently. */
 apr_status_t zk_config_check_path(zk_config_t *config, const char *value,
@@ -255,6 +268,8 @@ void zk_config_stamp_take(zk_config_stamp_t *stamp, const char *path, apr_pool_t
 void zk_config_say_idle(zk_config_t *config);
 /* Is KEY one without effect? */
 bool zk_config_is_idle(const char *key);
+/* Why KEY with VALUE has no effect; NULL if it has one, or requests the actual behaviour. */
+const char *zk_config_why_idle(const zk_config_t *config, const char *key, const char *value);
 
 /* ---- java_properties.c ---- */
 #define ZK_CONFIG_JAVA_REJECTION "Paddock cannot apply this JVM property, and would run without its restriction: %s"
@@ -262,6 +277,8 @@ bool zk_config_is_idle(const char *key);
 apr_status_t zk_config_check_java_properties(zk_config_t *config, zk_note_t *note);
 /* The advice for ZK_CONFIG_JAVA_REJECTION if the JVM property NAME with VALUE must be rejected; otherwise NULL. */
 const char *zk_config_java_restriction(const zk_config_t *config, const char *name, const char *value);
+/* True if NAME is a JVM property that the server applies, and is not a setting. */
+bool zk_config_applies_java_property(const char *name, apr_pool_t *pool);
 /* True if NAME is a JVM property that can change whom ZooKeeper admits, and is not a setting. */
 bool zk_config_is_java_security(const char *name, apr_pool_t *pool);
 

@@ -109,19 +109,24 @@ bool zk_config_is_idle(const char *key)
     return find(key) != NULL;
 }
 
-/* Report KEY if it has no effect.  Values are not logged, because some are secrets. */
-static void say_if_idle(zk_config_t *config, const char *key, const char *value)
+const char *zk_config_why_idle(const zk_config_t *config, const char *key, const char *value)
 {
     const idle_t *idle = find(key);
 
     if (idle == NULL || is_among(idle->neutral, value) ||
         (idle->neutral != NULL && strcmp(idle->neutral, "false") == 0 &&
          zk_value_same_word(value, "false")))
-        return;
-    if (config->distributed && idle->why == runs_alone)
-        return; /* these have an effect on a member */
-    zk_config_say(config, idle->level, "%s is set and has no effect in this version: %s", key,
-                  idle->why);
+        return NULL;
+    return config->distributed && idle->why == runs_alone ? NULL : idle->why; /* these have an effect on a member */
+}
+
+/* Report KEY if it has no effect.  Values are not logged, because some are secrets. */
+static void say_if_idle(zk_config_t *config, const char *key, const char *value)
+{
+    const char *why = zk_config_why_idle(config, key, value);
+
+    if (why != NULL)
+        zk_config_say(config, find(key)->level, "%s is set and has no effect in this version: %s", key, why);
 }
 
 /* Report problems with the name of a -D property; KEY is the name without prefix.  Returns false if

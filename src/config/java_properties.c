@@ -169,6 +169,13 @@ const char *zk_config_java_restriction(const zk_config_t *config, const char *na
     return row != NULL && row->restricts != NULL && row->restricts(config, value) ? row->advice : NULL;
 }
 
+bool zk_config_applies_java_property(const char *name, apr_pool_t *pool)
+{
+    const java_property_t *row = find(name, pool);
+
+    return row != NULL && row->advice == NULL;
+}
+
 bool zk_config_is_java_security(const char *name, apr_pool_t *pool)
 {
     const java_property_t *row = find(name, pool);

@@ -18,7 +18,7 @@ static bool has_prefix(const char *key, const char *prefix)
     return strncmp(key, prefix, strlen(prefix)) == 0;
 }
 
-static bool is_reloadable(const char *key)
+bool zk_config_is_reloadable(const char *key)
 {
     for (size_t i = 0; i < sizeof(reloadable_keys) / sizeof(reloadable_keys[0]); i++)
         if (strcmp(key, reloadable_keys[i]) == 0)
@@ -41,13 +41,17 @@ static bool differs(const zk_config_t *before, const zk_config_t *after, const c
     return old_value == NULL || new_value == NULL ? old_value != new_value : strcmp(old_value, new_value) != 0;
 }
 
-/* The server itself rewrites these lines when it saves a new server list. */
+bool zk_config_is_rewritten(const char *key, bool is_kept)
+{
+    return strcmp(key, "dynamicConfigFile") == 0 ||
+           (!is_kept && (zk_server_list_is_key(key) || has_prefix(key, "clientPort") ||
+                         has_prefix(key, "secureClientPort") || strcmp(key, "peerType") == 0));
+}
+
 static bool is_saved_by_server(const zk_config_t *before, const zk_config_t *after, const char *key)
 {
     return before->reconfig_enabled && differs(before, after, "dynamicConfigFile") &&
-           (strcmp(key, "dynamicConfigFile") == 0 ||
-            (find_value(after, key) == NULL && (zk_server_list_is_key(key) || has_prefix(key, "clientPort") ||
-                                                has_prefix(key, "secureClientPort") || strcmp(key, "peerType") == 0)));
+           zk_config_is_rewritten(key, find_value(after, key) != NULL);
 }
 
 const apr_array_header_t *zk_config_list_changes(const zk_config_t *before, const zk_config_t *after, bool reloadable)
@@ -58,7 +62,8 @@ const apr_array_header_t *zk_config_list_changes(const zk_config_t *before, cons
     for (int i = 0; i < entries->nelts; i++) {
         const char *key = APR_ARRAY_IDX(entries, i, zk_property_t).key;
 
-        if (is_reloadable(key) == reloadable && (i < before->entries->nelts || find_value(before, key) == NULL) &&
+        if (zk_config_is_reloadable(key) == reloadable &&
+            (i < before->entries->nelts || find_value(before, key) == NULL) &&
             differs(before, after, key) && !is_saved_by_server(before, after, key))
             APR_ARRAY_PUSH(names, const char *) = key;
     }

@@ -41,8 +41,7 @@ static bool names_secret(const char *at, const char *stop)
     return false;
 }
 
-/* Is NAME accepted only for how it begins?  Then the rest may be mistyped, unless it is the user's choice. */
-static bool has_unknown_end(const char *name)
+bool zk_config_has_unknown_end(const char *name)
 {
     for (size_t i = 0; i < sizeof(prefixes) / sizeof(prefixes[0]); i++)
         if (strncmp(name, prefixes[i], strlen(prefixes[i])) == 0)
@@ -73,7 +72,13 @@ bool zk_config_may_show(const char *key)
     if (zk_server_list_is_key(name)) /* only by how it begins */
         return is_among(name[strlen(name) - 1], "0123456789");
     kind = zk_config_name_find(name, &effective);
-    return kind != CONFIG_NAME_UNKNOWN && (kind != CONFIG_NAME_KNOWN || !has_unknown_end(name));
+    return kind != CONFIG_NAME_UNKNOWN && (kind != CONFIG_NAME_KNOWN || !zk_config_has_unknown_end(name));
+}
+
+bool zk_config_is_stray(const char *key, const char *value, apr_pool_t *pool)
+{
+    return value[strspn(value, "=")] == '\0' /* or the padding of base64 */ && !zk_config_may_show(key) &&
+           zk_config_name_like(key, pool) == NULL;
 }
 
 /* The end of the line that begins at AT, before its line end. */
@@ -124,18 +129,41 @@ static bool is_comment(const char *at, const char *stop)
     return at < stop && is_among(*at, "#!");
 }
 
-/* Where the text from AT to STOP goes on after the first word that names a secret; STOP: there is none. */
-static const char *after_secret_word(const char *at, const char *stop)
+/* True if the text from AT to STOP is the rest of a URL after its scheme, and has a user or password. */
+static bool has_user(const char *at, const char *stop)
+{
+    if (!begins_with(at, stop, "://"))
+        return false;
+    while (at < stop && !is_among(*at, "@" BLANKS))
+        at++;
+    return at < stop && *at == '@';
+}
+
+/* Where the first secret begins in the text from AT to STOP; STOP: there is none.  A secret follows a word that names
+ * one, or the class of a JAAS login module, or is the user of a URL. */
+static const char *find_secret(const char *at, const char *stop)
 {
     while (at < stop) {
         const char *word = at;
 
         at = word_end(word, stop);
-        if (names_secret(word, at))
+        if (names_secret(word, at) || (at - word >= 11 && begins_with(at - 11, at, "LoginModule")))
             return skip(at, stop, SEPARATORS);
+        for (const char *colon = word; colon <= at; colon++) /* it may be escaped */
+            if (has_user(colon, stop))
+                return colon + 3;
         at = skip(at, stop, SEPARATORS);
     }
     return stop;
+}
+
+const char *zk_config_show_value(const char *key, const char *value, apr_pool_t *pool)
+{
+    const char *hidden = find_secret(value, value + strlen(value));
+
+    if (!zk_config_may_show(key))
+        return NULL;
+    return *hidden == '\0' ? value : apr_psprintf(pool, "%.*s***", (int)(hidden - value), value);
 }
 
 /* Where the part begins that is hidden of the setting or comment from AT to STOP; STOP: all is shown.  Even a line that
@@ -149,9 +177,9 @@ static const char *find_hidden(const char *at, const char *stop, apr_pool_t *poo
                     memchr(key, '.', (size_t)(key_end - key)) == NULL;
 
     if (is_prose)
-        return after_secret_word(key, stop);
+        return find_secret(key, stop);
     if (zk_config_may_show(apr_pstrmemdup(pool, key, (apr_size_t)(key_end - key))))
-        return after_secret_word(value, stop);
+        return find_secret(value, stop);
     /* A word alone may be a password that has slipped into a line of its own. */
     return key_end == stop && !is_comment(at, stop) ? key : value;
 }

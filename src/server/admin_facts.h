@@ -34,6 +34,8 @@ void zk_source_set_quorum_size(zk_source_t *source, int32_t voters);
 /* For the health report: whether the last reload HAS_FAILED, and the CERTIFICATES, which may be NULL. */
 struct zk_certificates;
 void zk_source_set_reloads(zk_source_t *source, bool has_failed, struct zk_certificates *certificates);
+/* For the console: the RELOADED configuration, which must live until the next call. */
+void zk_source_set_reloaded(zk_source_t *source, const zk_config_t *reloaded);
 /* For the health report: whether the files of the configuration lack the present server list. */
 void zk_source_set_list_unsaved(zk_source_t *source, bool is_unsaved);
 /* The EVENTS that the audit log has lost so far. */

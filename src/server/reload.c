@@ -82,6 +82,7 @@ void zk_server_apply_reload(zk_server_t *server)
         zk_log_set_level(fresh->log_lowest);
     discard(server->reloaded_config);
     server->reloaded_config = fresh;
+    zk_source_set_reloaded(server->source, fresh);
     zk_server_update_preference(server);
     zk_replica_enforce_quota(server->replica, fresh->enforce_quota);
     zk_limits_reload(server);

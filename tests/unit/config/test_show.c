@@ -37,6 +37,8 @@ static void secrets_are_found_by_their_form(void)
                     "# C:\\\nssl.trustStore.password=hidden\n#my.secret=a\\\n#  hidden\n"
                     "ssl.keyStore.pass\\\n  word=hidden\nhidden\n"
                     "audit.impl.class=C:\\\nssl.quorum.keyStore.password=hidden\n"
+                    "log.dir=s3://me:hidden@host\nlog.file=https\\://hidden@host\n# see ftp://me:hidden@host\n"
+                    "kinit=a.PlainLoginModule required user_a=hidden\n"
                     "# Note: see http://example.org\nsuperUser.ops=alice\n");
     text = zk_config_show_text(config, zk_test_pool());
     CU_ASSERT_PTR_NULL(strstr(text, "hidden"));
@@ -56,7 +58,7 @@ static void properties_are_shown_by_the_same_rule(void)
     CU_ASSERT_FALSE(zk_config_may_show("of.somebody.else"));
 }
 
-/* ---- values in force, with what set them ---- */
+/* ---- values in force ---- */
 
 static zk_config_value_t found;
 static int count;
@@ -78,12 +80,10 @@ static const zk_config_value_t *value_of(const char *key)
     return &found;
 }
 
-static void a_value_names_the_line_that_sets_it(void)
+static void a_value_is_the_one_in_force(void)
 {
     config_accepted("initLimit=5\nsnapCount=5000\nforceSync=no\n");
     CU_ASSERT_STRING_EQUAL(value_of("snapCount")->text, "5000");
-    CU_ASSERT_EQUAL(found.from, ZK_CONFIG_FROM_FILE);
-    CU_ASSERT_TRUE(found.line > 0);
     CU_ASSERT_STRING_EQUAL(value_of("forceSync")->text, "no");
 }
 
@@ -91,8 +91,6 @@ static void a_default_is_shown_as_one(void)
 {
     config_accepted("");
     CU_ASSERT_STRING_EQUAL(value_of("forceSync")->text, "yes");
-    CU_ASSERT_EQUAL(found.from, ZK_CONFIG_FROM_DEFAULT);
-    CU_ASSERT_EQUAL(found.line, 0);
     CU_ASSERT_TRUE(count > 100);
 }
 
@@ -101,7 +99,6 @@ static void a_secret_is_not_listed(void)
     config_accepted("ssl.keyStore.password=hidden\n");
     CU_ASSERT_PTR_NULL(value_of("ssl.keyStore.password")->text);
     CU_ASSERT_TRUE(found.is_secret);
-    CU_ASSERT_EQUAL(found.from, ZK_CONFIG_FROM_FILE);
 }
 
 static const zk_test_t tests[] = {
@@ -109,7 +106,7 @@ static const zk_test_t tests[] = {
     {"secrets are replaced by stars", secrets_are_replaced_by_stars},
     {"secrets are found by their form", secrets_are_found_by_their_form},
     {"properties are shown by the same rule", properties_are_shown_by_the_same_rule},
-    {"a value names the line that sets it", a_value_names_the_line_that_sets_it},
+    {"a value is the one in force", a_value_is_the_one_in_force},
     {"a default is shown as one", a_default_is_shown_as_one},
     {"a secret is not listed", a_secret_is_not_listed},
     {NULL, NULL},
