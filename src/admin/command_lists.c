@@ -168,8 +168,7 @@ static bool write_ephemerals(zk_command_t *command, const zk_admin_facts_t *fact
         }
         zk_buffer_clear(&path);
         zk_znode_path(znode, &path);
-        zk_json_string(&command->json, NULL,
-                       zk_str_n((const char *)zk_buffer_bytes(&path), zk_buffer_size(&path)));
+        zk_json_string(&command->json, NULL, zk_buffer_str(&path));
     }
     zk_buffer_free(&path);
     return znode != NULL;

@@ -54,7 +54,7 @@ bool zk_command_configuration(zk_command_t *command, const zk_admin_facts_t *fac
     facts->print_config(facts->baton, &text);
     for (size_t i = 0; i < sizeof(members) / sizeof(members[0]); i++) {
         zk_str_t value = value_in(
-            zk_str_n((const char *)zk_buffer_bytes(&text), zk_buffer_size(&text)), members[i].word);
+            zk_buffer_str(&text), members[i].word);
 
         if (members[i].is_text || zk_str_is_null(value))
             zk_json_string(&command->json, members[i].name, value);

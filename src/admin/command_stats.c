@@ -119,7 +119,7 @@ static void write_average(zk_json_writer_t *json, const char *name, int64_t tota
     zk_buffer_t text = ZK_BUFFER_INIT;
 
     zk_metrics_print_average(total, count, &text);
-    zk_json_raw(json, name, zk_str_n((const char *)zk_buffer_bytes(&text), zk_buffer_size(&text)));
+    zk_json_raw(json, name, zk_buffer_str(&text));
     zk_buffer_free(&text);
 }
 

@@ -107,7 +107,7 @@ static bool list_ephemerals(zk_fourlw_list_t *list)
         list->has_group = true;
         list->session_id = list->ephemerals.session_id;
         zk_znode_path(znode, &path);
-        put_path_line(list, "\t", zk_str_n((const char *)zk_buffer_bytes(&path), zk_buffer_size(&path)));
+        put_path_line(list, "\t", zk_buffer_str(&path));
         zk_buffer_free(&path);
     }
     return !list->is_cut;

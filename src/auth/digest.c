@@ -33,7 +33,7 @@ static zk_str_t make_id(const zk_auth_config_t *config, zk_str_t credential, zk_
     zk_buffer_append(&text, credential.data, user_size);
     zk_buffer_append(&text, ":", 1);
     zk_base64_encode(&text, hash, hash_size);
-    id = zk_str_n(zk_arena_copy(arena, zk_buffer_bytes(&text), zk_buffer_size(&text)), zk_buffer_size(&text));
+    id = zk_arena_copy_str(arena, zk_buffer_str(&text));
     zk_buffer_free(&text);
     return id;
 }
@@ -49,7 +49,7 @@ static zk_str_t make_encoded_id(const zk_auth_config_t *config, zk_str_t text, z
     zk_str_t id;
 
     zk_charset_encode(&encoded, charset, text);
-    id = make_id(config, text, zk_str_n((const char *)zk_buffer_bytes(&encoded), zk_buffer_size(&encoded)), arena);
+    id = make_id(config, text, zk_buffer_str(&encoded), arena);
     zk_buffer_free(&encoded);
     return id;
 }
@@ -68,7 +68,7 @@ int zk_digest_aliases(zk_str_t aliases[ZK_DIGEST_ALIASES_MAX], const zk_auth_con
         zk_str_t decoded;
 
         (void)zk_charset_decode(&text, (zk_charset_t)charset, credential);
-        decoded = zk_str_n((const char *)zk_buffer_bytes(&text), zk_buffer_size(&text));
+        decoded = zk_buffer_str(&text);
         aliases[count++] = zk_auth_digest_id(config, decoded, arena);
         aliases[count++] = make_encoded_id(config, decoded, (zk_charset_t)charset, arena);
         zk_buffer_free(&text);

@@ -129,6 +129,13 @@ char *zk_arena_copy(zk_arena_t *arena, const void *data, size_t size)
     return copy;
 }
 
+zk_str_t zk_arena_copy_str(zk_arena_t *arena, zk_str_t text)
+{
+    size_t size = zk_str_size(text);
+
+    return zk_str_is_null(text) ? ZK_STR_NULL : zk_str_n(zk_arena_copy(arena, text.data, size), size);
+}
+
 void zk_arena_reset(zk_arena_t *arena)
 {
     arena_chunk_t **link = &arena->first;

@@ -8,6 +8,8 @@
 
 #include <stddef.h>
 
+#include "base/bytes.h"
+
 typedef struct zk_arena zk_arena_t;
 
 zk_arena_t *zk_arena_create(void);
@@ -22,6 +24,9 @@ void *zk_arena_calloc(zk_arena_t *arena, size_t count, size_t size);
 
 /* A copy of SIZE bytes with a NUL after it. */
 char *zk_arena_copy(zk_arena_t *arena, const void *data, size_t size);
+
+/* The same for TEXT; null stays null. */
+zk_str_t zk_arena_copy_str(zk_arena_t *arena, zk_str_t text);
 
 /* Free all allocations; keeps a limited amount of memory for the next pass. */
 void zk_arena_reset(zk_arena_t *arena);

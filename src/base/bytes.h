@@ -38,6 +38,12 @@ static inline zk_str_t zk_str_n(const char *data, size_t length)
     return str;
 }
 
+/* A view of the content of BUFFER, valid until BUFFER changes. */
+static inline zk_str_t zk_buffer_str(const zk_buffer_t *buffer)
+{
+    return zk_str_n((const char *)zk_buffer_bytes(buffer), zk_buffer_size(buffer));
+}
+
 static inline bool zk_str_is_null(zk_str_t str)
 {
     return str.length < 0;

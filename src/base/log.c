@@ -203,7 +203,7 @@ static void format_json(zk_buffer_t *out, zk_log_level_t level, const char *file
     if (log_my_id >= 0)
         zk_json_integer(&json, "myid", log_my_id);
     zk_json_text(&json, "thread", thread_name != NULL ? thread_name : "main");
-    zk_json_string(&json, "source", zk_str_n((const char *)zk_buffer_bytes(&source), zk_buffer_size(&source)));
+    zk_json_string(&json, "source", zk_buffer_str(&source));
     zk_json_text(&json, "message", message);
     zk_json_end_line(&json);
     zk_buffer_free(&source);

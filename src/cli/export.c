@@ -141,8 +141,7 @@ static bool read_data(zk_str_t *data, const json_t *json, zk_arena_t *arena, zk_
     if (base64 == NULL)
         return true;
     is_valid = zk_base64_decode(&decoded, zk_str_n(json_string_value(base64), json_string_length(base64)));
-    *data = zk_str_n(zk_arena_copy(arena, zk_buffer_bytes(&decoded), zk_buffer_size(&decoded)),
-                     zk_buffer_size(&decoded));
+    *data = zk_arena_copy_str(arena, zk_buffer_str(&decoded));
     zk_buffer_free(&decoded);
     return is_valid || INVALID(note, "dataBase64 is not base64");
 }

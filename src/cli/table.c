@@ -47,7 +47,7 @@ void zk_table_printf(zk_table_t *table, const char *format, ...)
     va_start(arguments, format);
     zk_buffer_vprintf(&text, format, arguments);
     va_end(arguments);
-    zk_table_text(table, zk_str_n((const char *)zk_buffer_bytes(&text), zk_buffer_size(&text)));
+    zk_table_text(table, zk_buffer_str(&text));
     zk_buffer_free(&text);
 }
 

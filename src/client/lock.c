@@ -84,13 +84,6 @@ static void ask_for_step(zk_lock_t *lock)
         *lock->options.has_news = true;
 }
 
-static zk_str_t copy_str(zk_str_t text, zk_arena_t *arena)
-{
-    if (text.length <= 0)
-        return text.length < 0 ? ZK_STR_NULL : zk_str("");
-    return zk_str_n(zk_arena_copy(arena, text.data, zk_str_size(text)), zk_str_size(text));
-}
-
 /* The path of the child whose name is NAME followed by ENDING, with a NUL after it. */
 static zk_str_t child_path(const zk_lock_t *lock, zk_str_t name, const char *ending, zk_arena_t *arena)
 {
@@ -283,7 +276,7 @@ static void take_created(zk_lock_t *lock, zk_reader_t *reader)
     lock->own = zk_arena_calloc(lock->listed, ZNODES_MAX, sizeof(*lock->own));
     while (lock->own_count < ZNODES_MAX && zk_record_decode(&zk_record_multi_header, &header, reader, NULL) &&
            !header.done && zk_record_decode(&zk_record_create_response, &created, reader, NULL))
-        lock->own[lock->own_count++] = copy_str(created.path, lock->listed);
+        lock->own[lock->own_count++] = zk_arena_copy_str(lock->listed, created.path);
     lock->must_list = lock->status.state == ZK_LOCK_WAITING;
     lock->status.safe_until_ms = lock->promised_ms;
 }
@@ -441,7 +434,7 @@ static void send_multi(zk_lock_t *lock)
     zk_buffer_t body = ZK_BUFFER_INIT;
 
     encode_multi(lock, &body, scratch);
-    request.raw = zk_str_n((const char *)zk_buffer_bytes(&body), zk_buffer_size(&body));
+    request.raw = zk_buffer_str(&body);
     zk_client_submit(lock->client, &request, on_answer, lock);
     zk_buffer_free(&body);
     zk_arena_destroy(scratch);
@@ -602,16 +595,17 @@ zk_lock_t *zk_lock_create(zk_client_t *client, const zk_lock_options_t *options)
     lock->constants = arena = zk_arena_create();
     lock->listed = zk_arena_create();
     lock->options = *options;
-    lock->options.chroot = copy_str(zk_str(options->chroot), arena).data;
-    lock->options.path = copy_str(zk_str(options->path), arena).data;
-    lock->options.data = copy_str(options->data, arena);
+    lock->options.chroot = zk_arena_copy_str(arena, zk_str(options->chroot)).data;
+    lock->options.path = zk_arena_copy_str(arena, zk_str(options->path)).data;
+    lock->options.data = zk_arena_copy_str(arena, options->data);
     lock->options.acl.items = acl = zk_arena_calloc(arena, (size_t)options->acl.count, sizeof(*acl));
     for (int32_t i = 0; i < options->acl.count; i++) {
         const zk_acl_t *from = &options->acl.items[i];
 
-        acl[i] = (zk_acl_t){from->perms, {copy_str(from->id.scheme, arena), copy_str(from->id.id, arena)}};
+        acl[i] = (zk_acl_t){from->perms,
+                            {zk_arena_copy_str(arena, from->id.scheme), zk_arena_copy_str(arena, from->id.id)}};
     }
-    lock->path = copy_str(zk_client_path_absolute(options->chroot, zk_str(options->path), arena), arena);
+    lock->path = zk_arena_copy_str(arena, zk_client_path_absolute(options->chroot, zk_str(options->path), arena));
     lock->blocker = ZK_STR_NULL;
     lock->begun_ms = plat_monotonic_ms();
     return lock;

@@ -52,15 +52,6 @@ bool zk_feed_covers(const zk_changes_request_t *request, zk_str_t path)
 
 /* ---- adding ---- */
 
-static zk_str_t copy(zk_feed_batch_t *batch, zk_str_t text)
-{
-    if (zk_str_is_null(text))
-        return text;
-    return zk_str_n(
-        zk_arena_copy(batch->arena, text.length > 0 ? text.data : "", zk_str_size(text)),
-        zk_str_size(text));
-}
-
 static const zk_acl_vector_t *copy_acl(zk_feed_batch_t *batch, const zk_acl_vector_t *acl)
 {
     zk_acl_vector_t *made = zk_arena_calloc(batch->arena, 1, sizeof(*made));
@@ -72,8 +63,8 @@ static const zk_acl_vector_t *copy_acl(zk_feed_batch_t *batch, const zk_acl_vect
     made->items = zk_arena_calloc(batch->arena, (size_t)acl->count, sizeof(*made->items));
     for (i = 0; i < acl->count; i++) {
         made->items[i].perms = acl->items[i].perms;
-        made->items[i].id.scheme = copy(batch, acl->items[i].id.scheme);
-        made->items[i].id.id = copy(batch, acl->items[i].id.id);
+        made->items[i].id.scheme = zk_arena_copy_str(batch->arena, acl->items[i].id.scheme);
+        made->items[i].id.id = zk_arena_copy_str(batch->arena, acl->items[i].id.id);
     }
     return made;
 }
@@ -91,7 +82,7 @@ static void add_above(zk_feed_batch_t *batch, const zk_changes_request_t *reques
     above = zk_arena_calloc(batch->arena, 1, sizeof(*above));
     above->change.record.type = type;
     above->change.record.version = aversion;
-    above->change.record.path = copy(batch, path);
+    above->change.record.path = zk_arena_copy_str(batch->arena, path);
     above->change.acl = acl != NULL ? copy_acl(batch, acl) : NULL;
     above->place = batch->count;
     *(batch->last_above != NULL ? &batch->last_above->next : &batch->above) = above;
@@ -120,7 +111,7 @@ static zk_feed_change_t *begin(zk_feed_batch_t *batch, const zk_changes_request_
     change->record.time = header->time;
     change->record.session_id = header->client_id;
     change->record.type = type;
-    change->record.path = copy(batch, path);
+    change->record.path = zk_arena_copy_str(batch->arena, path);
     change->record.data = ZK_STR_NULL;
     batch->bytes += CHANGE_BYTES + (int64_t)zk_str_size(path);
     return change;
@@ -139,7 +130,7 @@ static void add_operation(zk_feed_batch_t *batch, const zk_changes_request_t *re
         return;
     change->record.flags = op->flags;
     change->record.version = op->version;
-    change->record.data = copy(batch, op->data);
+    change->record.data = zk_arena_copy_str(batch->arena, op->data);
     change->acl = op->acl != NULL ? copy_acl(batch, op->acl) : NULL;
     batch->bytes += (int64_t)zk_str_size(op->data);
 }

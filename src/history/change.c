@@ -73,7 +73,7 @@ static void report_ephemeral(void *baton, zk_znode_t *znode)
     zk_buffer_t path = ZK_BUFFER_INIT;
 
     zk_znode_path(znode, &path);
-    change.path = zk_str_n((const char *)zk_buffer_bytes(&path), zk_buffer_size(&path));
+    change.path = zk_buffer_str(&path);
     change.data = ZK_STR_NULL;
     report(baton, &change);
     zk_buffer_free(&path);

@@ -401,8 +401,7 @@ static void send_request(zhandle_t *zh, zk_api_request_t *request)
     zk_client_request_t wire = {request->opcode, NULL, NULL, {NULL, 0}, ZK_WATCH_NONE, {NULL, 0}};
     char *owned = NULL;
 
-    wire.raw =
-        zk_str_n((const char *)zk_buffer_bytes(&request->body), zk_buffer_size(&request->body));
+    wire.raw = zk_buffer_str(&request->body);
     if (sets_watch(request)) {
         wire.watch = request->watch;
         wire.watch_path =
@@ -420,8 +419,7 @@ static void send_request(zhandle_t *zh, zk_api_request_t *request)
 
 static void run_errand(zhandle_t *zh, zk_api_request_t *request)
 {
-    zk_str_t body =
-        zk_str_n((const char *)zk_buffer_bytes(&request->body), zk_buffer_size(&request->body));
+    zk_str_t body = zk_buffer_str(&request->body);
 
     switch (request->errand) {
     case ZK_ERRAND_REQUEST:

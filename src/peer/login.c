@@ -57,8 +57,7 @@ static void step(zk_peer_login_t *login)
     const zk_peers_sasl_t *sasl = &login->peers->options.sasl;
     zk_str_t received = login->received_null
                             ? ZK_STR_NULL
-                            : zk_str_n((const char *)zk_buffer_bytes(&login->received),
-                                       zk_buffer_size(&login->received));
+                            : zk_buffer_str(&login->received);
     zk_str_t token = ZK_STR_NULL;
 
     if (login->host[0] == '\0')

@@ -201,8 +201,7 @@ apr_status_t zk_sasl_accept_step(zk_sasl_accept_t *login, zk_str_t received, zk_
         rv = mechanism->step(login, received, note);
     login->is_over |= rv != APR_SUCCESS;
     if (rv == APR_SUCCESS && !login->has_no_token)
-        *token =
-            zk_str_n((const char *)zk_buffer_bytes(&login->token), zk_buffer_size(&login->token));
+        *token = zk_buffer_str(&login->token);
     return rv;
 }
 

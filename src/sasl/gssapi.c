@@ -78,7 +78,7 @@ static apr_status_t prove(zk_sasl_accept_t *accept, zk_str_t wanted, zk_note_t *
         rv = zk_note(note, ZK_E_MALFORMED, "the ticket has no name");
     if (rv == APR_SUCCESS) {
         zk_sasl_accept_prove(
-            accept, zk_str_n((const char *)zk_buffer_bytes(&name), zk_buffer_size(&name)), wanted);
+            accept, zk_buffer_str(&name), wanted);
         accept->has_no_token = true;
     }
     zk_buffer_free(&name);

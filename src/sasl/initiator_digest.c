@@ -87,8 +87,7 @@ static apr_status_t answer_challenge(digest_login_t *login, zk_digest_t *challen
     challenge->fields[ZK_DIGEST_USERNAME] = zk_str(initiator->user);
     challenge->fields[ZK_DIGEST_CNONCE] = zk_str(cnonce);
     challenge->fields[ZK_DIGEST_AUTHZID] = ZK_STR_NULL;
-    challenge->fields[ZK_DIGEST_URI] =
-        zk_str_n((const char *)zk_buffer_bytes(&uri), zk_buffer_size(&uri));
+    challenge->fields[ZK_DIGEST_URI] = zk_buffer_str(&uri);
     zk_digest_respond(response, challenge, initiator->password, "AUTHENTICATE");
     zk_digest_respond(login->proof, challenge, initiator->password, "");
     write_answer(&login->token, challenge, response);
@@ -125,8 +124,7 @@ static apr_status_t step(zk_sasl_login_t *functions, zk_str_t received, zk_str_t
         rv = answer_challenge(login, challenge, note);
     zk_free(challenge);
     if (rv == APR_SUCCESS)
-        *token =
-            zk_str_n((const char *)zk_buffer_bytes(&login->token), zk_buffer_size(&login->token));
+        *token = zk_buffer_str(&login->token);
     return rv;
 }
 

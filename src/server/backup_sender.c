@@ -66,8 +66,7 @@ static void encode(backup_job_t *job)
         response = job->sending->response;
     response.error = job->error.text[0] != '\0' ? zk_str(job->error.text) : ZK_STR_NULL;
     zk_record_encode(&zk_record_get_backup_response, &response, &job->bytes);
-    job->part.bytes =
-        zk_str_n((const char *)zk_buffer_bytes(&job->bytes), zk_buffer_size(&job->bytes));
+    job->part.bytes = zk_buffer_str(&job->bytes);
 }
 
 /* ---- the thread ---- */

@@ -37,7 +37,7 @@ void zk_server_send_vote(zk_server_t *server, int64_t sid, zk_str_t vote)
     if (self != NULL && (self->client_port < 0 || server->secure_port != 0) && write_all_fields(&whole, vote)) {
         zk_write_int(&whole, NOTICE_TAG);
         zk_write_int(&whole, (int32_t)((uint32_t)server->port << 16 | server->secure_port));
-        vote = zk_str_n((const char *)zk_buffer_bytes(&whole), zk_buffer_size(&whole));
+        vote = zk_buffer_str(&whole);
     }
     zk_server_note_ports(server, server->config->server_id, vote);
     zk_peers_notify(server->peers, sid, vote.data, zk_str_size(vote));

@@ -23,11 +23,6 @@ struct zk_writers_thread {
     apr_pool_t *pool; /* the thread's, once it runs */
 };
 
-static zk_str_t content(const zk_buffer_t *lines)
-{
-    return zk_str_n((const char *)zk_buffer_bytes(lines), zk_buffer_size(lines));
-}
-
 static void run(void *baton)
 {
     zk_writers_thread_t *thread = baton;
@@ -43,7 +38,7 @@ static void run(void *baton)
         atomic_store(&thread->has_job, false);
         rv = zk_needed_verify(thread->needed, &note);
         if (rv == APR_SUCCESS)
-            rv = zk_writers_file_append(thread->dir, content(lines), ZK_WRITERS_GENERATION_BYTES, scratch, &note);
+            rv = zk_writers_file_append(thread->dir, zk_buffer_str(lines), ZK_WRITERS_GENERATION_BYTES, scratch, &note);
         if (rv != APR_SUCCESS && !is_failing)
             zk_warn("History will not name the clients of some changes: %s", note.text);
         is_failing = rv != APR_SUCCESS;
@@ -72,7 +67,7 @@ zk_writers_thread_t *zk_writers_thread_create(zk_replica_t *replica, const zk_st
     zk_needed_retain(thread->needed, thread->pool);
     if (zk_writers_file_read(&lines, dir, ZK_WRITERS_GENERATION_BYTES, thread->pool, &note) != APR_SUCCESS)
         zk_warn("History will not name the clients of earlier changes: %s", note.text);
-    zk_writer_notes_start(replica, content(&lines));
+    zk_writer_notes_start(replica, zk_buffer_str(&lines));
     zk_buffer_free(&lines);
     thread->unsaved = zk_writer_notes_unsaved(replica);
     zk_worker_init(&thread->worker, workers, &options);

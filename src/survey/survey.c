@@ -38,7 +38,7 @@ static int32_t ask(const zk_survey_asker_t *asker, zk_survey_request_t request, 
 
     *survey = (zk_survey_t){NULL, 0};
     zk_record_encode(desc, question, &argument);
-    request.argument = zk_str_n((const char *)zk_buffer_bytes(&argument), zk_buffer_size(&argument));
+    request.argument = zk_buffer_str(&argument);
     code = asker->call(asker->baton, ZK_OP_SURVEY, &zk_record_survey_request, &request, &zk_record_survey_response,
                        &response, asker->arena);
     zk_buffer_free(&argument);

@@ -17,7 +17,7 @@ void zk_legacy_digest_count(zk_tree_t *tree, const zk_znode_t *znode, zk_str_t p
 
         zk_buffer_clear(&encoded);
         zk_charset_encode(&encoded, (zk_charset_t)charset, path);
-        base = zk_digest_base(zk_str_n((const char *)zk_buffer_bytes(&encoded), zk_buffer_size(&encoded)),
+        base = zk_digest_base(zk_buffer_str(&encoded),
                               zk_znode_data(znode));
         tree->legacy_offsets[charset] += (uint64_t)sign * (zk_digest_znode(base, &stat) - zk_znode_digest(znode));
     }
@@ -31,7 +31,7 @@ static void count_subtree(zk_tree_t *tree, const zk_znode_t *top)
     for (const zk_znode_t *znode = top; znode != NULL; znode = zk_znode_preorder(tree, znode, top, false)) {
         zk_buffer_clear(&path);
         zk_znode_path(znode, &path);
-        zk_legacy_digest_count(tree, znode, zk_str_n((const char *)zk_buffer_bytes(&path), zk_buffer_size(&path)), 1);
+        zk_legacy_digest_count(tree, znode, zk_buffer_str(&path), 1);
     }
     zk_buffer_free(&path);
 }

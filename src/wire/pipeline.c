@@ -42,7 +42,7 @@ void zk_pipeline_send(zk_pipeline_t *pipeline, int32_t opcode, const zk_record_d
 
     zk_buffer_clear(body);
     zk_record_encode(desc, record, body);
-    zk_pipeline_send_raw(pipeline, opcode, zk_str_n((const char *)zk_buffer_bytes(body), zk_buffer_size(body)), done,
+    zk_pipeline_send_raw(pipeline, opcode, zk_buffer_str(body), done,
                          item);
 }
 

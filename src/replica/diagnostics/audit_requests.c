@@ -47,15 +47,6 @@ static zk_str_t session_text(zk_replica_t *replica, int64_t session_id)
     return zk_str_n(at, (size_t)(end - at));
 }
 
-static zk_str_t take_text(zk_replica_t *replica)
-{
-    size_t size = zk_buffer_size(&replica->text);
-    char *text = zk_arena_alloc(replica->arena, size + 1);
-
-    memcpy(text, zk_buffer_bytes(&replica->text), size);
-    return zk_str_n(text, size);
-}
-
 static void append(zk_buffer_t *text, zk_str_t str)
 {
     zk_write_raw(text, str.data, zk_str_size(str));
@@ -87,7 +78,8 @@ static zk_str_t users_text(zk_replica_t *replica, const zk_identities_t *identit
             append(&replica->text, zk_str(","));
         append(&replica->text, name);
     }
-    return zk_buffer_size(&replica->text) > 0 ? take_text(replica) : ZK_STR_NULL;
+    return zk_buffer_size(&replica->text) > 0 ? zk_arena_copy_str(replica->arena, zk_buffer_str(&replica->text))
+                                              : ZK_STR_NULL;
 }
 
 /* Entries follow each other without a separator, as in upstream's log. */
@@ -116,7 +108,8 @@ static zk_str_t acl_text(zk_replica_t *replica, const zk_acl_vector_t *acl)
             if ((entry->perms & perms[k].bit) != 0)
                 *zk_buffer_extend(&replica->text, 1) = (uint8_t)perms[k].letter;
     }
-    return zk_buffer_size(&replica->text) > 0 ? take_text(replica) : zk_str("");
+    return zk_buffer_size(&replica->text) > 0 ? zk_arena_copy_str(replica->arena, zk_buffer_str(&replica->text))
+                                              : zk_str("");
 }
 
 static zk_str_t mode_text(uint8_t mode)
@@ -357,8 +350,7 @@ static void report_ephemeral(void *baton, zk_znode_t *znode)
     }
     zk_buffer_clear(text);
     zk_znode_path(znode, text);
-    ending->event.fields[ZK_AUDIT_ZNODE] =
-        zk_str_n((const char *)zk_buffer_bytes(text), zk_buffer_size(text));
+    ending->event.fields[ZK_AUDIT_ZNODE] = zk_buffer_str(text);
     report(ending->replica, &ending->event);
 }
 

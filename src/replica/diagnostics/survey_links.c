@@ -13,11 +13,6 @@
 
 enum { PIECE_BYTES_MAX = 64 * 1024 };
 
-static zk_str_t content(const zk_buffer_t *buffer)
-{
-    return zk_str_n((const char *)zk_buffer_bytes(buffer), zk_buffer_size(buffer));
-}
-
 static void ask_one(zk_replica_t *replica, int64_t sid, uint64_t link, uint32_t features, zk_str_t question,
                     zk_buffer_t *neighbours)
 {
@@ -57,7 +52,7 @@ bool zk_survey_links_ask(zk_replica_t *replica, const zk_survey_origin_t *origin
     zk_record_encode(&zk_record_survey_question, &question, &encoded);
     fits = zk_buffer_size(&encoded) <= (size_t)replica->options.record_bytes_max;
     if (fits)
-        zk_survey_links_spread(replica, content(&encoded), NULL, neighbours);
+        zk_survey_links_spread(replica, zk_buffer_str(&encoded), NULL, neighbours);
     zk_buffer_free(&encoded);
     return fits;
 }
@@ -88,7 +83,7 @@ void zk_survey_links_answer(zk_replica_t *replica, const zk_survey_piece_t *whol
         piece.neighbours.count = piece.is_last ? whole->neighbours.count : 0;
         zk_buffer_clear(&encoded);
         zk_record_encode(&zk_record_survey_piece, &piece, &encoded);
-        zk_survey_links_pass_on(replica, &whole->origin, content(&encoded), true);
+        zk_survey_links_pass_on(replica, &whole->origin, zk_buffer_str(&encoded), true);
         piece.offset += piece.bytes.length;
     } while (!piece.is_last);
     zk_buffer_free(&encoded);

@@ -50,7 +50,7 @@ static void write_contender(locks_t *locks, const zk_znode_t *znode, int64_t ses
     if (parent != locks->parent) {
         zk_buffer_clear(&locks->path);
         zk_znode_path(parent, &locks->path);
-        row.parent = zk_str_n((const char *)zk_buffer_bytes(&locks->path), zk_buffer_size(&locks->path));
+        row.parent = zk_buffer_str(&locks->path);
     }
     locks->parent = parent;
     zk_znode_stat(znode, &stat);

@@ -115,7 +115,7 @@ static void write_row(zk_survey_task_t *task, roster_t *roster, int64_t id)
     if (client != NULL)
         zk_survey_identity(client->identities, &roster->text);
     if (zk_buffer_size(&roster->text) > 0)
-        row.identity = zk_str_n((const char *)zk_buffer_bytes(&roster->text), zk_buffer_size(&roster->text));
+        row.identity = zk_buffer_str(&roster->text);
     zk_record_encode(&zk_record_session_row, &row, &task->answer);
     roster->head.rows.count++;
 }

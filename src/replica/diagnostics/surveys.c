@@ -440,7 +440,7 @@ static void write_response(const zk_replica_t *replica, const survey_t *survey, 
         zk_survey_part_t part = {share->sid, share->code, ZK_STR_NULL};
 
         if (part.code == ZK_CODE_OK)
-            part.answer = zk_str_n((const char *)zk_buffer_bytes(&share->answer), zk_buffer_size(&share->answer));
+            part.answer = zk_buffer_str(&share->answer);
         else if (part.code == ZK_SURVEY_NOT_CONNECTED && survey->is_unsent)
             part.code = ZK_SURVEY_TOO_LONG;
         else if (part.code == ZK_SURVEY_NOT_CONNECTED && may_be_cut_off(replica, survey, part.sid))

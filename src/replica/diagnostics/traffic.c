@@ -119,8 +119,7 @@ void zk_traffic_name_client(zk_traffic_t *traffic, zk_sample_client_t *named, co
     zk_buffer_clear(&traffic->text);
     zk_survey_identity(client->identities, &traffic->text);
     named->identity_bytes =
-        copy_text(named->identity, sizeof(named->identity),
-                  zk_str_n((const char *)zk_buffer_bytes(&traffic->text), zk_buffer_size(&traffic->text)));
+        copy_text(named->identity, sizeof(named->identity), zk_buffer_str(&traffic->text));
 }
 
 static void fill(zk_replica_t *replica, zk_sample_t *sample, const zk_exchange_t *exchange)

@@ -86,7 +86,7 @@ static void take_note(zk_replica_t *replica, const zk_identities_t *identities, 
         return;
     zk_buffer_clear(&replica->text);
     zk_survey_identity(identities, &replica->text);
-    writer.identity = zk_str_n((const char *)zk_buffer_bytes(&replica->text), zk_buffer_size(&replica->text));
+    writer.identity = zk_buffer_str(&replica->text);
     zk_writers_add(&notes->writers, &writer, mark,
                    zk_buffer_size(&notes->unsaved) < ZK_WRITERS_GENERATION_BYTES / 2 ? &notes->unsaved : NULL);
 }

@@ -106,7 +106,7 @@ static void send_request(zk_replica_t *replica, int64_t session_id, int32_t cxid
             authinfo.items[i] = zk_identities_at(identities, i);
     }
     zk_zab_events_send(replica, 0, ZK_PACKET_REQUEST, -1,
-                       zk_str_n((const char *)zk_buffer_bytes(packet), zk_buffer_size(packet)),
+                       zk_buffer_str(packet),
                        &authinfo);
 }
 
@@ -137,7 +137,7 @@ static zk_str_t body_to_send(zk_replica_t *replica, const zk_write_request_t *wr
     create.flags = ZK_CREATE_PERSISTENT;
     zk_buffer_clear(&replica->text);
     zk_record_encode(&zk_record_create_request, &create, &replica->text);
-    return zk_str_n((const char *)zk_buffer_bytes(&replica->text), zk_buffer_size(&replica->text));
+    return zk_buffer_str(&replica->text);
 }
 
 void zk_learner_requests_write(zk_replica_t *replica, zk_replica_client_t *client, int32_t xid,

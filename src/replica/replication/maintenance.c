@@ -60,11 +60,6 @@ zk_preference_t *zk_replica_preference(zk_replica_t *replica)
     return zk_zab_preference(replica->zab);
 }
 
-static zk_str_t content(const zk_buffer_t *buffer)
-{
-    return zk_str_n((const char *)zk_buffer_bytes(buffer), zk_buffer_size(buffer));
-}
-
 /* ---- the status ---- */
 
 static const char *mode_of(const zk_replica_t *replica)
@@ -198,7 +193,7 @@ static zk_str_t obey(zk_replica_t *replica, const zk_maintenance_request_t *requ
     describe(replica, carry_out(replica, request));
     if (request->order == ZK_ORDER_GET_LOG_LEVEL || request->order == ZK_ORDER_SET_LOG_LEVEL)
         zk_buffer_printf(&replica->maintenance->body, "%s", log_level);
-    return content(&replica->maintenance->body);
+    return zk_buffer_str(&replica->maintenance->body);
 }
 
 void zk_maintenance_run(zk_replica_t *replica)
@@ -240,7 +235,7 @@ static zk_code_t pass_on(zk_replica_t *replica, const zk_maintenance_message_t *
         return ZK_CODE_UNIMPLEMENTED;
     zk_buffer_clear(packet);
     zk_record_encode(&zk_record_maintenance_message, message, packet);
-    zk_zab_events_send(replica, link, ZK_PACKET_MAINTENANCE, 0, content(packet), NULL);
+    zk_zab_events_send(replica, link, ZK_PACKET_MAINTENANCE, 0, zk_buffer_str(packet), NULL);
     return ZK_CODE_OK;
 }
 

@@ -78,8 +78,7 @@ static void send_census(zk_replica_t *replica, uint64_t link)
         for (int32_t i = 0; i < census->count; i++)
             zk_write_long(&data, census->able[i]);
     }
-    zk_zab_events_send(replica, link, ZK_PACKET_KEEPER, -1,
-                       zk_str_n((const char *)zk_buffer_bytes(&data), zk_buffer_size(&data)), NULL);
+    zk_zab_events_send(replica, link, ZK_PACKET_KEEPER, -1, zk_buffer_str(&data), NULL);
     zk_buffer_free(&data);
 }
 

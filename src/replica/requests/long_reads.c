@@ -250,7 +250,7 @@ static void add_path(void *baton, const zk_znode_t *znode)
 
     zk_buffer_clear(&read->text);
     zk_znode_path(znode, &read->text);
-    path = zk_str_n((const char *)zk_buffer_bytes(&read->text), zk_buffer_size(&read->text));
+    path = zk_buffer_str(&read->text);
     if (zk_read_lists_ephemeral(path, read->path))
         add_text(read, path);
 }

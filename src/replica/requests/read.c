@@ -546,7 +546,7 @@ static void list_ephemeral(void *baton, zk_znode_t *znode)
         return;
     zk_buffer_clear(text);
     zk_znode_path(znode, text);
-    path = zk_str_n((const char *)zk_buffer_bytes(text), zk_buffer_size(text));
+    path = zk_buffer_str(text);
     if (!zk_read_lists_ephemeral(path, listing->prefix))
         return;
     zk_write_str(listing->read->bytes, path);

@@ -57,7 +57,7 @@ bool zk_pending_visit_children(const zk_pending_t *pending, zk_str_t path, int32
         zk_buffer_append(text, path.data, zk_str_size(path));
         zk_buffer_append(text, "/", 1);
         zk_buffer_append(text, name.data, zk_str_size(name));
-        child = zk_str_n((const char *)zk_buffer_bytes(text), zk_buffer_size(text));
+        child = zk_buffer_str(text);
         if (!stays(pending, znode, child))
             continue;
         count--;

@@ -106,7 +106,7 @@ static zk_str_t path_of(session_ending_t *ending, const zk_znode_t *znode)
 {
     zk_buffer_clear(&ending->path);
     zk_znode_path(znode, &ending->path);
-    return zk_str_n((const char *)zk_buffer_bytes(&ending->path), zk_buffer_size(&ending->path));
+    return zk_buffer_str(&ending->path);
 }
 
 static void list_path(session_ending_t *ending, zk_str_t path)

@@ -271,8 +271,7 @@ static void end_descendants(zk_replica_t *replica, zk_str_t path)
 
         zk_buffer_clear(&replica->text);
         zk_znode_path(at, &replica->text);
-        end_znode(replica, zk_str_n((const char *)zk_buffer_bytes(&replica->text),
-                                    zk_buffer_size(&replica->text)));
+        end_znode(replica, zk_buffer_str(&replica->text));
         at = next != NULL ? lowest_first(next) : zk_znode_parent(at);
     }
 }

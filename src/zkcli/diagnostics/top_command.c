@@ -60,7 +60,7 @@ static void add_operation(zk_table_t *table, int32_t operation, const char *betw
     }
     zk_table_text(table, zk_buffer_size(&text) == 0
                              ? ZK_STR_NULL
-                             : zk_str_n((const char *)zk_buffer_bytes(&text), zk_buffer_size(&text)));
+                             : zk_buffer_str(&text));
     zk_buffer_free(&text);
 }
 

@@ -28,7 +28,7 @@ static void write_connect(zk_json_writer_t *json, const char *key, const zk_test
 
     for (int i = 0; i < bed->count; i++)
         zk_buffer_printf(&text, "%s" ZK_RESERVATION_HOST ":%d", i > 0 ? "," : "", bed->members[i].ports[port]);
-    zk_json_string(json, key, zk_str_n((const char *)zk_buffer_bytes(&text), zk_buffer_size(&text)));
+    zk_json_string(json, key, zk_buffer_str(&text));
     zk_buffer_free(&text);
 }
 

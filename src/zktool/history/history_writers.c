@@ -21,8 +21,7 @@ apr_status_t zk_tool_read_writers(zk_tool_writers_t *writers, const zk_history_t
         apr_status_t rv = zk_writers_file_read(&lines, history->dirs[i], ZK_WRITERS_GENERATION_BYTES, pool, note);
 
         failure = rv != APR_SUCCESS ? rv : failure;
-        zk_writers_add_lines(&writers->folders[i],
-                             zk_str_n((const char *)zk_buffer_bytes(&lines), zk_buffer_size(&lines)));
+        zk_writers_add_lines(&writers->folders[i], zk_buffer_str(&lines));
         apr_pool_cleanup_register(pool, &writers->folders[i], free_notes, apr_pool_cleanup_null);
         zk_buffer_free(&lines);
     }
