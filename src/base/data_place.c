@@ -10,14 +10,6 @@
 #include "base/plat.h"
 #include "base/value.h"
 
-static const char *merge(const char *root, const char *dir, apr_pool_t *pool)
-{
-    char *path = NULL;
-
-    return apr_filepath_merge(&path, root, dir, APR_FILEPATH_NATIVE, pool) == APR_SUCCESS ? path
-                                                                                          : dir;
-}
-
 static bool is_absolute(const char *dir, apr_pool_t *pool)
 {
     const char *root;
@@ -32,16 +24,9 @@ static bool begins_with_parent(const char *dir)
     return strncmp(dir, "..", 2) == 0 && strcspn(dir, "/\\") == 2;
 }
 
-static bool has(const char *dir, const char *suffix, apr_pool_t *pool)
-{
-    apr_finfo_t info;
-
-    return apr_stat(&info, apr_pstrcat(pool, dir, suffix, NULL), APR_FINFO_TYPE, pool) == APR_SUCCESS;
-}
-
 const char *zk_data_place_in_bin(const char *home, const char *dir, apr_pool_t *pool)
 {
-    return merge(merge(home, "bin", pool), dir, pool);
+    return zk_file_absolute(zk_file_absolute(home, "bin", pool), dir, pool);
 }
 
 static bool has_data(const char *dir, apr_pool_t *pool)
@@ -57,23 +42,18 @@ static bool has_data(const char *dir, apr_pool_t *pool)
 /* A junction or a short name is another path to the same directory. */
 static bool is_same(const char *a, const char *b, apr_pool_t *pool)
 {
-    apr_finfo_t left, right;
-
-    return zk_value_same_word(a, b) ||
-           (apr_stat(&left, a, APR_FINFO_IDENT, pool) == APR_SUCCESS &&
-            apr_stat(&right, b, APR_FINFO_IDENT, pool) == APR_SUCCESS && left.inode == right.inode &&
-            left.device == right.device);
+    return zk_value_same_word(a, b) || zk_file_is_same(a, b, pool);
 }
 
 const char *zk_data_place_for(const char **rival, const char *home, const char *current, const char *dir,
                               apr_pool_t *pool)
 {
     static const char *const signs[] = {"/version-2", "/myid", ""};
-    const char *in_home = merge(home, dir, pool);
+    const char *in_home = zk_file_absolute(home, dir, pool);
     const char *in_bin = zk_data_place_in_bin(home, dir, pool);
     const bool prefers_bin = begins_with_parent(dir);
     const char *const places[] = {prefers_bin ? in_bin : in_home, prefers_bin ? in_home : in_bin,
-                                  merge(current, dir, pool)};
+                                  zk_file_absolute(current, dir, pool)};
     const char *found = NULL;
 
     *rival = NULL;
@@ -89,7 +69,7 @@ const char *zk_data_place_for(const char **rival, const char *home, const char *
         return found;
     for (size_t sign = 0; sign < sizeof(signs) / sizeof(signs[0]); sign++)
         for (size_t i = 0; i < sizeof(places) / sizeof(places[0]); i++)
-            if (has(places[i], signs[sign], pool))
+            if (zk_file_exists(apr_pstrcat(pool, places[i], signs[sign], NULL), pool))
                 return places[i];
     return places[0];
 }

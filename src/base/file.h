@@ -1,4 +1,4 @@
-/* file.h -- lists directories, and reads and writes whole files.
+/* file.h -- lists directories, examines paths, and reads and writes whole files.
  *
  * Only ENOENT means that a file or directory is absent.  Any other failure says nothing about its content, so a caller
  * that ignores one must be safe whatever the content is.
@@ -19,6 +19,20 @@ apr_status_t zk_dir_list(const char *const **names, const char *dir, apr_pool_t 
 
 /* APR_SUCCESS if PATH exists, ENOENT if it does not, or another status if it is unknown.  Only that fills NOTE. */
 apr_status_t zk_file_find(const char *path, apr_pool_t *scratch, zk_note_t *note);
+
+/* Tests that follow links, and are false after any failure.  Use zk_file_find where absence decides about data. */
+bool zk_file_exists(const char *path, apr_pool_t *scratch);
+bool zk_file_is_dir(const char *path, apr_pool_t *scratch);
+bool zk_file_is_regular(const char *path, apr_pool_t *scratch);
+
+/* Are A and B equal, or two names of one file or directory? */
+bool zk_file_is_same(const char *a, const char *b, apr_pool_t *scratch);
+
+/* The size of PATH in bytes; 0 after a failure. */
+int64_t zk_file_size(const char *path, apr_pool_t *scratch);
+
+/* PATH resolved against DIR (NULL: the current directory), with this system's separators; PATH if that fails. */
+const char *zk_file_absolute(const char *dir, const char *path, apr_pool_t *pool);
 
 /* The content of the file or pipe PATH, followed by a NUL, in POOL; SIZE may be NULL.  If there are more than BYTES_MAX
  * bytes, returns ZK_E_TOO_LARGE with the first BYTES_MAX.  After any other failure *TEXT is empty. */

@@ -1,4 +1,4 @@
-/* file_read.c -- lists directories and reads whole files.
+/* file_read.c -- lists directories, examines paths and reads whole files.
  *
  * It is separate from file_write.c so that the client library does not link the code that sets permissions. */
 #include "base/file.h"
@@ -94,4 +94,52 @@ apr_status_t zk_file_find(const char *path, apr_pool_t *scratch, zk_note_t *note
     if (rv == APR_SUCCESS || rv == APR_INCOMPLETE)
         return APR_SUCCESS;
     return APR_STATUS_IS_ENOENT(rv) ? rv : zk_note(note, rv, "cannot look at '%s'", path);
+}
+
+bool zk_file_exists(const char *path, apr_pool_t *scratch)
+{
+    return zk_file_find(path, scratch, NULL) == APR_SUCCESS;
+}
+
+static bool has_type(const char *path, apr_filetype_e type, apr_pool_t *scratch)
+{
+    apr_finfo_t info;
+    apr_status_t rv = apr_stat(&info, path, APR_FINFO_TYPE, scratch);
+
+    return (rv == APR_SUCCESS || rv == APR_INCOMPLETE) && info.filetype == type;
+}
+
+bool zk_file_is_dir(const char *path, apr_pool_t *scratch)
+{
+    return has_type(path, APR_DIR, scratch);
+}
+
+bool zk_file_is_regular(const char *path, apr_pool_t *scratch)
+{
+    return has_type(path, APR_REG, scratch);
+}
+
+bool zk_file_is_same(const char *a, const char *b, apr_pool_t *scratch)
+{
+    apr_finfo_t of_a, of_b;
+
+    if (strcmp(a, b) == 0)
+        return true;
+    return apr_stat(&of_a, a, APR_FINFO_IDENT, scratch) == APR_SUCCESS &&
+           apr_stat(&of_b, b, APR_FINFO_IDENT, scratch) == APR_SUCCESS && of_a.device == of_b.device &&
+           of_a.inode == of_b.inode;
+}
+
+int64_t zk_file_size(const char *path, apr_pool_t *scratch)
+{
+    apr_finfo_t info;
+
+    return apr_stat(&info, path, APR_FINFO_SIZE, scratch) == APR_SUCCESS ? info.size : 0;
+}
+
+const char *zk_file_absolute(const char *dir, const char *path, apr_pool_t *pool)
+{
+    char *merged = NULL;
+
+    return apr_filepath_merge(&merged, dir, path, APR_FILEPATH_NATIVE, pool) == APR_SUCCESS ? merged : path;
 }

@@ -14,6 +14,7 @@
 #include <apr_strings.h>
 #include <apr_thread_mutex.h>
 
+#include "base/file.h"
 #include "base/log.h"
 #include "base/plat.h"
 
@@ -34,23 +35,9 @@ struct zk_log_file {
     apr_thread_mutex_t *mutex;
 };
 
-static int64_t size_of(const char *path, apr_pool_t *pool)
-{
-    apr_finfo_t info;
-
-    return apr_stat(&info, path, APR_FINFO_SIZE, pool) == APR_SUCCESS ? info.size : 0;
-}
-
 static const char *numbered(const char *path, int number, apr_pool_t *pool)
 {
     return apr_psprintf(pool, "%s.%d", path, number);
-}
-
-static bool exists(const char *path, apr_pool_t *pool)
-{
-    apr_finfo_t info;
-
-    return apr_stat(&info, path, APR_FINFO_TYPE, pool) == APR_SUCCESS;
 }
 
 static apr_status_t move(const char *from, const char *to, zk_note_t *note)
@@ -76,7 +63,7 @@ static apr_status_t shift(const char *path, int kept, apr_pool_t *scratch, zk_no
     apr_status_t rv = APR_SUCCESS;
     int to = 0;
 
-    while (to < kept && exists(numbered(path, to, scratch), scratch))
+    while (to < kept && zk_file_exists(numbered(path, to, scratch), scratch))
         to++;
     for (; to > 0 && rv == APR_SUCCESS; to--)
         rv = move(numbered(path, to - 1, scratch), numbered(path, to, scratch), note);
@@ -88,7 +75,7 @@ apr_status_t zk_log_file_rotate(const char *path, int64_t bytes_max, int kept, a
 {
     apr_status_t rv;
 
-    if (size_of(path, scratch) <= bytes_max)
+    if (zk_file_size(path, scratch) <= bytes_max)
         return APR_SUCCESS;
     rv = shift(path, kept, scratch, note); /* what an earlier attempt has left */
     if (rv == APR_SUCCESS)
@@ -131,7 +118,7 @@ static apr_status_t open_again(zk_log_file_t *file, int64_t bytes_max)
                        file->file_pool);
     if (rv != APR_SUCCESS)
         file->file = NULL;
-    file->bytes = size_of(file->path, file->file_pool);
+    file->bytes = zk_file_size(file->path, file->file_pool);
     return rv;
 }
 

@@ -5,9 +5,9 @@
 
 #include <inttypes.h>
 #include <string.h>
-#include <apr_file_info.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/host.h"
 #include "membership/quorum.h"
 
@@ -70,17 +70,6 @@ static apr_status_t check_quorum_sasl(zk_config_t *config, const char *name, zk_
     return APR_SUCCESS;
 }
 
-/* PATH as an absolute path with the system's separators; PATH itself if that fails, for example for
- * a missing drive, which is reported when the directory is opened. */
-static const char *absolute(const zk_config_t *config, const char *path)
-{
-    char *merged = NULL;
-
-    if (apr_filepath_merge(&merged, NULL, path, APR_FILEPATH_NATIVE, config->pool) != APR_SUCCESS)
-        return path;
-    return merged;
-}
-
 static apr_status_t check_directories(zk_config_t *config, const char *name, zk_note_t *note)
 {
     const config_place_t nowhere = {name, 0, NULL, NULL, false, NULL};
@@ -90,8 +79,8 @@ static apr_status_t check_directories(zk_config_t *config, const char *name, zk_
                                 zk_config_hint(config, "dataDir"));
     if (config->data_log_dir == NULL || *config->data_log_dir == '\0')
         config->data_log_dir = config->data_dir;
-    config->data_dir_absolute = absolute(config, config->data_dir);
-    config->data_log_dir_absolute = absolute(config, config->data_log_dir);
+    config->data_dir_absolute = zk_file_absolute(NULL, config->data_dir, config->pool);
+    config->data_log_dir_absolute = zk_file_absolute(NULL, config->data_log_dir, config->pool);
     return APR_SUCCESS;
 }
 
@@ -440,10 +429,7 @@ static const char *list_names(const zk_config_t *config)
 /* Return what an operator can do about a missing myid file. */
 static const char *missing_id(const zk_config_t *config)
 {
-    apr_finfo_t info;
-
-    if (apr_stat(&info, apr_pstrcat(config->pool, config->data_dir, "/myid.txt", NULL),
-                 APR_FINFO_TYPE, config->pool) == APR_SUCCESS)
+    if (zk_file_exists(apr_pstrcat(config->pool, config->data_dir, "/myid.txt", NULL), config->pool))
         return "; 'myid.txt' is there: rename it (a file manager may hide the end of a name)";
     return "";
 }

@@ -167,12 +167,10 @@ typedef enum path_use { USE_NONE, USE_PARENT, USE_EMPTY, USE_FILES, USE_DATA } p
 static bool has_files(const char *dir, apr_pool_t *pool)
 {
     const char *const *names;
-    apr_finfo_t info;
     apr_status_t rv = zk_dir_list(&names, dir, pool, NULL);
 
     if (rv != APR_SUCCESS) /* a wrong reading of a path can also be an invalid name */
-        return APR_STATUS_IS_EACCES(rv) ||
-               (apr_stat(&info, dir, APR_FINFO_TYPE, pool) == APR_SUCCESS && info.filetype == APR_DIR);
+        return APR_STATUS_IS_EACCES(rv) || zk_file_is_dir(dir, pool);
     while (*names != NULL && (**names == '.' || strcmp(*names, "version-2") == 0))
         names++;
     return *names != NULL;

@@ -19,11 +19,10 @@
 apr_status_t zk_config_read_whole(const char *path, char **text, size_t *size, apr_pool_t *pool,
                                   zk_note_t *note)
 {
-    apr_finfo_t info;
     apr_status_t rv;
 
     /* By name, because some systems refuse to open a directory as a file. */
-    if (apr_stat(&info, path, APR_FINFO_TYPE, pool) == APR_SUCCESS && info.filetype == APR_DIR)
+    if (zk_file_is_dir(path, pool))
         return zk_note(note, ZK_E_CONFIG, "'%s' is a directory; name the file in it", path);
     rv = zk_file_read(text, size, path, ZK_CONFIG_FILE_BYTES_MAX, pool, note);
     return rv == ZK_E_TOO_LARGE ? ZK_E_CONFIG : rv;
@@ -174,10 +173,9 @@ static apr_status_t refuse_missing(const zk_config_t *config, const char *path, 
     bool is_meant;
     const char *other = zk_config_beside(path, &is_meant, config->pool);
     const char *name = apr_filepath_name_get(path);
-    apr_finfo_t info;
 
     /* The scripts look for a bare name in their own directory, as ZooKeeper's do. */
-    if (apr_stat(&info, name, APR_FINFO_TYPE, config->pool) == APR_SUCCESS)
+    if (zk_file_exists(name, config->pool))
         return zk_note(note, ZK_E_CONFIG,
                        "%s file is missing; for the file of this name in the current directory, "
                        "write ./%s",

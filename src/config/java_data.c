@@ -38,13 +38,6 @@ static void try_candidate(java_data_search_t *search, const char *dir)
         search->found = dir;
 }
 
-static bool exists(const char *path, apr_pool_t *pool)
-{
-    apr_finfo_t info;
-
-    return apr_stat(&info, path, APR_FINFO_TYPE, pool) == APR_SUCCESS;
-}
-
 /* Search DIR, and the subdirectories in which ZooKeeper and Kafka have their scripts. */
 static void search_directory(java_data_search_t *search, const char *dir)
 {
@@ -54,7 +47,7 @@ static void search_directory(java_data_search_t *search, const char *dir)
         const char *candidate = apr_pstrcat(search->pool, dir, places[i], search->name, NULL);
 
         /* Unreadable data counts as data, but an unreadable DIR, which every drive has, does not. */
-        if (exists(candidate, search->pool))
+        if (zk_file_exists(candidate, search->pool))
             try_candidate(search, candidate);
     }
 }

@@ -15,7 +15,6 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <apr_file_info.h>
 #include <apr_file_io.h>
 #include <apr_lib.h>
 #include <apr_strings.h>
@@ -182,11 +181,7 @@ static bool is_replaced(const char *line, size_t size, const port_keys_t *plain,
 
 const char *zk_config_dynamic_path(const zk_config_t *config, const char *end, apr_pool_t *pool)
 {
-    char *path = NULL;
-
-    if (apr_filepath_merge(&path, NULL, config->file, APR_FILEPATH_NATIVE, pool) != APR_SUCCESS)
-        path = apr_pstrdup(pool, config->file);
-    return apr_pstrcat(pool, path, ".dynamic.", end, NULL);
+    return apr_pstrcat(pool, zk_file_absolute(NULL, config->file, pool), ".dynamic.", end, NULL);
 }
 
 static const char *list_path(const zk_config_t *config, const zk_server_list_t *list, apr_pool_t *pool)

@@ -3,9 +3,9 @@
 #include "config/config_internal.h"
 
 #include <string.h>
-#include <apr_file_info.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/hex.h"
 
 static apr_status_t release(void *list)
@@ -112,13 +112,12 @@ void zk_config_read_next(zk_config_t *config)
 {
     const char *path = apr_pstrcat(config->pool, config->file, ".dynamic.next", NULL);
     zk_server_list_t *list = NULL;
-    apr_finfo_t info;
     zk_note_t note = {""};
     char *text;
     size_t size;
 
     if (!config->reconfig_enabled ||
-        apr_stat(&info, path, APR_FINFO_TYPE, config->pool) != APR_SUCCESS)
+        !zk_file_exists(path, config->pool))
         return;
     if (zk_config_read_whole(path, &text, &size, config->pool, &note) == APR_SUCCESS &&
         zk_server_list_parse(&list, zk_str_n(text, size), true, &note) == APR_SUCCESS) {

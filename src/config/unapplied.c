@@ -18,6 +18,7 @@
 #include <apr_strings.h>
 
 #include "base/decode.h"
+#include "base/file.h"
 #include "base/host.h"
 #include "base/pasted.h"
 #include "config/java_options.h"
@@ -372,12 +373,10 @@ static apr_status_t check_script(zk_config_t *config, const char *path, bool may
     bool is_for_clients = false;
     apr_status_t rv = APR_SUCCESS;
     zk_note_t why = {""};
-    apr_finfo_t info;
     char *text = NULL;
     size_t size = 0;
 
-    if (apr_stat(&info, path, APR_FINFO_TYPE, config->pool) != APR_SUCCESS ||
-        info.filetype != APR_REG)
+    if (!zk_file_is_regular(path, config->pool))
         return APR_SUCCESS;
     if (zk_config_read_whole(path, &text, &size, config->pool, &why) != APR_SUCCESS) {
         zk_config_say(config, ZK_LOG_WARN, "%s; what it sets has no effect", why.text);
@@ -405,12 +404,7 @@ static apr_status_t check_script(zk_config_t *config, const char *path, bool may
 /* Has zkEnv.sh read the file PATH, in a folder that is ZOO_ENV_READ? */
 static bool was_read(const char *path, const char *folder, apr_pool_t *pool)
 {
-    const char *other = apr_pstrcat(pool, folder, "/", apr_filepath_name_get(path), NULL);
-    apr_finfo_t one, two;
-
-    return apr_stat(&one, path, APR_FINFO_IDENT, pool) == APR_SUCCESS &&
-           apr_stat(&two, other, APR_FINFO_IDENT, pool) == APR_SUCCESS &&
-           one.device == two.device && one.inode == two.inode;
+    return zk_file_is_same(path, apr_pstrcat(pool, folder, "/", apr_filepath_name_get(path), NULL), pool);
 }
 
 /* ZooKeeper's scripts do not read the files of another folder than their own either, so after ours there is only a

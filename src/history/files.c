@@ -8,15 +8,15 @@
 #include <apr_strings.h>
 #include <apr_tables.h>
 
+#include "base/file.h"
 #include "store/datadir.h"
 
 /* The folder with DIR's files: version-2 in it, or DIR itself. */
 static const char *files_dir(const char *dir, apr_pool_t *pool)
 {
     const char *below = apr_pstrcat(pool, dir, "/" ZK_STORE_VERSION_DIR, NULL);
-    apr_finfo_t info;
 
-    if (apr_stat(&info, below, APR_FINFO_TYPE, pool) == APR_SUCCESS && info.filetype == APR_DIR)
+    if (zk_file_is_dir(below, pool))
         return below;
     return dir;
 }

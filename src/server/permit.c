@@ -2,9 +2,9 @@
 #include "server/permit.h"
 
 #include <string.h>
-#include <apr_file_info.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/plat.h"
 #include "server/server_internal.h"
 #include "transport/permit.h"
@@ -20,13 +20,12 @@ zk_secret_t zk_permit_create_password(apr_pool_t *pool)
 static bool has_file(const zk_server_t *server, zk_permit_kind_t kind, const uint8_t *token, apr_socket_t *socket)
 {
     apr_pool_t *scratch;
-    apr_finfo_t info;
     const char *path;
     bool exists;
 
     apr_pool_create_ex(&scratch, server->pool, zk_pool_abort, NULL);
     path = zk_permit_path(server->config->data_dir_absolute, kind, token, socket, true, scratch);
-    exists = path != NULL && apr_stat(&info, path, APR_FINFO_TYPE, scratch) == APR_SUCCESS;
+    exists = path != NULL && zk_file_exists(path, scratch);
     apr_pool_destroy(scratch);
     return exists;
 }

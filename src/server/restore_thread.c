@@ -5,6 +5,7 @@
 #include <apr_strings.h>
 
 #include "base/budget.h"
+#include "base/file.h"
 #include "base/file_in_use.h"
 #include "base/log.h"
 #include "server/load.h"
@@ -217,10 +218,8 @@ static apr_status_t load(zk_restore_t *restore, const char *path)
 static apr_status_t take_effect(zk_restore_t *restore, apr_status_t rv)
 {
     zk_store_t *store = restore->server->store;
-    apr_finfo_t info;
 
-    if (rv != APR_SUCCESS && apr_stat(&info, zk_snapshot_path(store, restore->zxid, restore->pool),
-                                      APR_FINFO_TYPE, restore->pool) != APR_SUCCESS)
+    if (rv != APR_SUCCESS && !zk_file_exists(zk_snapshot_path(store, restore->zxid, restore->pool), restore->pool))
         return rv;
     restore->saved = rv;
     return APR_SUCCESS;

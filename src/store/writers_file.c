@@ -3,6 +3,7 @@
 
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "store/disk.h"
 
 #define NEWER "/paddock.writers"
@@ -11,13 +12,6 @@
 #define CANCEL_LINE "\x18\n"
 
 enum { PIECE_BYTES = 16384, OVERRUN = 2 /* times the limit: the last append is not split */ };
-
-static int64_t bytes_of(const char *path, apr_pool_t *scratch)
-{
-    apr_finfo_t info;
-
-    return apr_stat(&info, path, APR_FINFO_SIZE, scratch) == APR_SUCCESS ? info.size : 0;
-}
 
 static apr_status_t cancel_torn_line(apr_file_t *file)
 {
@@ -34,7 +28,7 @@ apr_status_t zk_writers_file_append(const char *dir, zk_str_t lines, int64_t byt
                                     zk_note_t *note)
 {
     const char *path = apr_pstrcat(scratch, dir, NEWER, NULL);
-    int64_t bytes = bytes_of(path, scratch);
+    int64_t bytes = zk_file_size(path, scratch);
     apr_file_t *file = NULL;
     apr_status_t rv = APR_SUCCESS;
 

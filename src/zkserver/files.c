@@ -14,21 +14,6 @@
 #include "base/plat_folder.h"
 #include "base/plat_rights.h"
 
-bool zk_verb_is_directory(const char *path, apr_pool_t *scratch)
-{
-    apr_finfo_t info;
-
-    return apr_stat(&info, path, APR_FINFO_TYPE, scratch) == APR_SUCCESS &&
-           info.filetype == APR_DIR;
-}
-
-bool zk_verb_is_there(const char *path, apr_pool_t *scratch)
-{
-    apr_finfo_t info;
-
-    return apr_stat(&info, path, APR_FINFO_TYPE, scratch) == APR_SUCCESS;
-}
-
 const char *zk_verb_directory_of(const char *path, apr_pool_t *pool)
 {
     const char *end = path + strlen(path);
@@ -82,10 +67,10 @@ apr_status_t zk_verb_remove_tree(const char *path, apr_pool_t *scratch, zk_note_
 
 apr_status_t zk_verb_make_directory(const char *path, apr_pool_t *scratch, zk_note_t *note)
 {
-    bool is_new = !zk_verb_is_there(path, scratch);
+    bool is_new = !zk_file_exists(path, scratch);
     apr_status_t rv = plat_rights_make_folder(path, PLAT_RIGHTS_PRIVATE, scratch);
 
-    if (rv == APR_SUCCESS && !zk_verb_is_directory(path, scratch))
+    if (rv == APR_SUCCESS && !zk_file_is_dir(path, scratch))
         rv = APR_ENOTDIR; /* APR also succeeds for a file of that name */
     if (rv == APR_SUCCESS && is_new)
         zk_dir_sync_parents(path, scratch);
@@ -94,7 +79,7 @@ apr_status_t zk_verb_make_directory(const char *path, apr_pool_t *scratch, zk_no
 
 apr_status_t zk_verb_make_private_directory(const char *path, apr_pool_t *scratch, zk_note_t *note)
 {
-    bool is_new = !zk_verb_is_there(path, scratch);
+    bool is_new = !zk_file_exists(path, scratch);
     apr_status_t rv = zk_verb_make_directory(path, scratch, note);
 
     if (rv == APR_SUCCESS && is_new && !plat_rights_are_ours())

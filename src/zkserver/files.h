@@ -8,9 +8,6 @@
 
 #include "base/status.h"
 
-bool zk_verb_is_directory(const char *path, apr_pool_t *scratch);
-bool zk_verb_is_there(const char *path, apr_pool_t *scratch);
-
 /* PATH without its last part, "." for a bare name. */
 const char *zk_verb_directory_of(const char *path, apr_pool_t *pool);
 

@@ -22,6 +22,7 @@
 #include <apr_strings.h>
 #include <apr_user.h>
 
+#include "base/file.h"
 #include "base/plat.h"
 #include "base/plat_arguments.h"
 #include "base/plat_windows.h"
@@ -59,13 +60,6 @@ static const char *join(const char *dir, const char *name, apr_pool_t *pool)
     return apr_pstrcat(pool, dir, backslash ? "\\" : "/", name, NULL);
 }
 
-static bool is_there(const char *path, apr_pool_t *pool)
-{
-    apr_finfo_t info;
-
-    return apr_stat(&info, path, APR_FINFO_TYPE, pool) == APR_SUCCESS;
-}
-
 /* The directory of PATH, without a separator at the end; empty if PATH has none. */
 static const char *parent_of(const char *path, apr_pool_t *pool)
 {
@@ -94,10 +88,10 @@ static const char *package_config_dir(apr_pool_t *pool)
     const char *home = join(program_dir(pool), "..", pool);
     char *dir = NULL;
 
-    if (is_there(join(home, "conf", pool), pool) || is_there(join(home, "etc/zookeeper", pool), pool) ||
+    if (zk_file_exists(join(home, "conf", pool), pool) || zk_file_exists(join(home, "etc/zookeeper", pool), pool) ||
         apr_filepath_merge(&dir, NULL, join(home, "../etc/paddock/default", pool), 0, pool) != APR_SUCCESS)
         return NULL;
-    return is_there(dir, pool) ? dir : NULL;
+    return zk_file_exists(dir, pool) ? dir : NULL;
 }
 
 static const char *find_config_dir(const char *given, apr_pool_t *pool)
@@ -110,7 +104,7 @@ static const char *find_config_dir(const char *given, apr_pool_t *pool)
     if (dir != NULL)
         return dir;
     dir = join(home, "conf", pool);
-    return is_there(dir, pool) ? dir : join(home, "etc/zookeeper", pool);
+    return zk_file_exists(dir, pool) ? dir : join(home, "etc/zookeeper", pool);
 }
 
 static const char *find_log_dir(apr_pool_t *pool)
@@ -157,7 +151,6 @@ static const char *find_output_file(const char *log_dir, apr_pool_t *pool)
 const char *zk_instance_audit_file(const char *name, const char *log_file, apr_pool_t *pool)
 {
     const char *dir = zk_instance_environment("ZOO_LOG_DIR", pool);
-    char *path = NULL;
 
     if (strcmp(name, ZK_CONFIG_STDOUT) == 0)
         return name;
@@ -165,9 +158,7 @@ const char *zk_instance_audit_file(const char *name, const char *log_file, apr_p
         name = join(dir, name, pool);
     else if (!has_directory(name) && log_file != NULL && has_directory(log_file))
         name = join(parent_of(log_file, pool), name, pool);
-    if (apr_filepath_merge(&path, NULL, name, APR_FILEPATH_NATIVE, pool) != APR_SUCCESS)
-        return name;
-    return path;
+    return zk_file_absolute(NULL, name, pool);
 }
 
 const char *zk_instance_config_file(const char *config_dir, const char *config, apr_pool_t *pool)
@@ -232,7 +223,7 @@ const char *zk_instance_default_file(apr_pool_t *pool)
     const char *other;
     bool is_meant;
 
-    if (zk_instance_environment("ZOOCFG", pool) != NULL || is_there(file, pool))
+    if (zk_instance_environment("ZOOCFG", pool) != NULL || zk_file_exists(file, pool))
         return file;
     other = zk_config_beside(file, &is_meant, pool);
     if (other != NULL && zk_instance_environment("ZOOCFGDIR", pool) != NULL)
@@ -253,8 +244,8 @@ static bool script_may_go_without(const char *dir, apr_pool_t *pool)
     if (named != NULL && (folder == NULL || strcmp(named, join(folder, "zoo.cfg", pool)) != 0))
         return false;
     zk_config_beside(usual, &is_meant, pool);
-    return dir != NULL && !is_there(usual, pool) && !is_meant &&
-           is_there(apr_pstrcat(pool, dir, "/data/version-2", NULL), pool);
+    return dir != NULL && !zk_file_exists(usual, pool) && !is_meant &&
+           zk_file_exists(apr_pstrcat(pool, dir, "/data/version-2", NULL), pool);
 }
 
 apr_status_t zk_instance_load_default(zk_config_t *config, apr_pool_t *pool, zk_note_t *note)

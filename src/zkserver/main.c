@@ -11,6 +11,7 @@
 #include <apr_lib.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/log.h"
 #include "base/file_in_use.h"
 #include "base/log_output.h"
@@ -378,7 +379,7 @@ static const char *find_config_file(int argc, const char *const *argv, apr_pool_
     if (zk_server_line_read(&line, argc, argv, pool, &note) != APR_SUCCESS || line.count > 1)
         return NULL;
     file = line.count == 1 ? line.words[0] : zk_instance_default_file(pool);
-    return file != NULL && zk_verb_is_there(file, pool) ? file : NULL;
+    return file != NULL && zk_file_exists(file, pool) ? file : NULL;
 }
 
 static bool has_word(int argc, const char *const *argv, const char *word)

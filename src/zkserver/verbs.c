@@ -12,6 +12,7 @@
 #include <apr_file_info.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/value.h"
 #include "cli/help.h"
 #include "transport/family.h"
@@ -142,10 +143,8 @@ static bool read_leading(zk_arguments_t *leading, int argc, const char *const *a
 /* Does WORD have only small letters and hyphens, as a verb, and is there no file of that name? */
 static bool looks_like_a_verb(const char *word, apr_pool_t *scratch)
 {
-    apr_finfo_t info;
-
     return word[strspn(word, "abcdefghijklmnopqrstuvwxyz-")] == '\0' &&
-           apr_stat(&info, word, APR_FINFO_TYPE, scratch) != APR_SUCCESS;
+           !zk_file_exists(word, scratch);
 }
 
 /* Is --help among the arguments of a server? */

@@ -4,9 +4,8 @@
 
 #include <string.h>
 
-#include <apr_file_info.h>
-
 #include "base/decode.h"
+#include "base/file.h"
 #include "config/survey.h"
 #include "zktool/restore/backup_read.h"
 #include "zktool/tool.h"
@@ -40,13 +39,7 @@ apr_status_t zk_tool_read_config(zk_tool_config_t *config, const char *path, apr
 
 static bool is_same_file(const char *a, const char *b, apr_pool_t *pool)
 {
-    apr_finfo_t one, two;
-
-    if (a == NULL || b == NULL)
-        return false;
-    return strcmp(a, b) == 0 || (apr_stat(&one, a, APR_FINFO_IDENT, pool) == APR_SUCCESS &&
-                                 apr_stat(&two, b, APR_FINFO_IDENT, pool) == APR_SUCCESS &&
-                                 one.device == two.device && one.inode == two.inode);
+    return a != NULL && b != NULL && zk_file_is_same(a, b, pool);
 }
 
 static bool names_dir(const zk_tool_config_t *config, const char *dir, apr_pool_t *pool)
@@ -61,7 +54,7 @@ apr_status_t zk_tool_check_distinct_configs(const char *const *paths, int count,
     for (int i = 0; count > 1 && i < count; i++) {
         zk_note_t ignored = {""};
 
-        if (!zk_tool_is_file(paths[i], pool) || zk_tool_looks_like_backup(paths[i], pool) ||
+        if (!zk_file_is_regular(paths[i], pool) || zk_tool_looks_like_backup(paths[i], pool) ||
             zk_tool_read_config(&configs[i], paths[i], pool, &ignored) != APR_SUCCESS)
             continue;
         for (int k = 0; k < i; k++) {

@@ -3,7 +3,6 @@
 
 #include <string.h>
 
-#include <apr_file_info.h>
 #include <apr_strings.h>
 
 #include "store/datadir.h"
@@ -13,24 +12,6 @@ int zk_tool_report(const zk_tool_t *tool, const zk_note_t *note)
 {
     fprintf(tool->err, "%s\n", note->text);
     return ZK_TOOL_FAILED;
-}
-
-static bool is_kind(const char *path, apr_filetype_e kind, apr_pool_t *pool)
-{
-    apr_finfo_t info;
-    apr_status_t rv = apr_stat(&info, path, APR_FINFO_TYPE, pool);
-
-    return (rv == APR_SUCCESS || rv == APR_INCOMPLETE) && info.filetype == kind;
-}
-
-bool zk_tool_is_file(const char *path, apr_pool_t *pool)
-{
-    return is_kind(path, APR_REG, pool);
-}
-
-bool zk_tool_is_dir(const char *path, apr_pool_t *pool)
-{
-    return is_kind(path, APR_DIR, pool);
 }
 
 const char *zk_tool_data_dir(const char *dir, apr_pool_t *pool)

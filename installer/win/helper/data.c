@@ -13,6 +13,7 @@
 #include <apr_strings.h>
 
 #include "base/data_place.h"
+#include "base/file.h"
 #include "config/config.h"
 #include "config/entries.h"
 
@@ -28,12 +29,7 @@ static const char *const config_endings[] = {".dynamic", ".dynamic.*", ".bak", "
 
 static const char *absolute(const char *path, const char *home, apr_pool_t *pool)
 {
-    char *full = NULL;
-
-    if (path == NULL || *path == '\0')
-        return NULL;
-    return apr_filepath_merge(&full, home, path, APR_FILEPATH_NATIVE, pool) == APR_SUCCESS ? full
-                                                                                           : path;
+    return path != NULL && *path != '\0' ? zk_file_absolute(home, path, pool) : NULL;
 }
 
 /* The directory that the service of the installation in HOME uses for PATH; NULL if that is ambiguous. */

@@ -8,6 +8,7 @@
 #include <apr_fnmatch.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/plat.h"
 #include "manifest.h"
 
@@ -18,13 +19,6 @@ enum { REPLACED_COUNT_MAX = 99 };
 static const char *below(const char *folder, const char *path, apr_pool_t *pool)
 {
     return apr_pstrcat(pool, folder, "/", path, NULL);
-}
-
-static bool is_there(const char *path, apr_pool_t *pool)
-{
-    apr_finfo_t info;
-
-    return apr_stat(&info, path, APR_FINFO_TYPE, pool) == APR_SUCCESS;
 }
 
 static bool ends_with(const char *text, const char *end)
@@ -55,7 +49,7 @@ static apr_status_t replace_program(const char *fresh, const char *path, apr_poo
     const char *aside = NULL;
     apr_status_t rv;
 
-    for (int i = 1; aside == NULL || is_there(aside, pool); i++) {
+    for (int i = 1; aside == NULL || zk_file_exists(aside, pool); i++) {
         if (i > REPLACED_COUNT_MAX)
             return APR_EEXIST;
         aside = apr_psprintf(pool, "%s" REPLACED "%d", path, i);
@@ -84,7 +78,7 @@ static apr_status_t copy(const char *from, const char *to, apr_pool_t *pool, zk_
     if (rv == APR_SUCCESS)
         rv = apr_file_copy(from, temp, APR_FPROT_FILE_SOURCE_PERMS, pool);
     if (rv == APR_SUCCESS)
-        rv = is_program(to) && is_there(to, pool) ? replace_program(temp, to, pool) : plat_file_replace(temp, to);
+        rv = is_program(to) && zk_file_exists(to, pool) ? replace_program(temp, to, pool) : plat_file_replace(temp, to);
     if (rv == APR_SUCCESS)
         return rv;
     apr_file_remove(temp, pool);
@@ -129,7 +123,7 @@ static apr_status_t place_one(const placing_t *placing, const manifest_entry_t *
     const char *digest = "";
     apr_status_t rv;
 
-    if (is_there(to, pool)) {
+    if (zk_file_exists(to, pool)) {
         rv = manifest_digest(&digest, to, pool, note);
         if (rv != APR_SUCCESS)
             return rv;
@@ -148,7 +142,7 @@ static bool remove_unchanged(const char *home, const manifest_entry_t *entry, ap
     const char *path = below(home, entry->path, pool);
     const char *digest = "";
 
-    if (!is_there(path, pool))
+    if (!zk_file_exists(path, pool))
         return true;
     return manifest_digest(&digest, path, pool, NULL) == APR_SUCCESS &&
            strcmp(digest, entry->digest) == 0 && apr_file_remove(path, pool) == APR_SUCCESS;
@@ -270,7 +264,7 @@ apr_status_t files_remove(const char *home, FILE *out, apr_pool_t *pool, zk_note
         remove_unchanged(home, &APR_ARRAY_IDX(entries, i, manifest_entry_t), pass);
     }
     for (i = 0; i < entries->nelts; i++)
-        if (is_there(below(home, APR_ARRAY_IDX(entries, i, manifest_entry_t).path, pool), pass))
+        if (zk_file_exists(below(home, APR_ARRAY_IDX(entries, i, manifest_entry_t).path, pool), pass))
             fprintf(out, "%s was changed and stays\n",
                     APR_ARRAY_IDX(entries, i, manifest_entry_t).path);
     apr_pool_clear(pass);

@@ -9,6 +9,7 @@
 #include <apr_strings.h>
 #include <apr_thread_proc.h>
 
+#include "base/file.h"
 #include "base/plat.h"
 #include "base/plat_service.h"
 
@@ -23,11 +24,8 @@ static const char *server_of(const char *bin, apr_pool_t *pool)
 static bool is_in(const char *program, const char *bin, apr_pool_t *pool)
 {
     const char *folder = apr_pstrmemdup(pool, program, (apr_size_t)(apr_filepath_name_get(program) - program));
-    apr_finfo_t one, other;
 
-    return apr_stat(&one, apr_pstrcat(pool, folder, ".", NULL), APR_FINFO_IDENT, pool) == APR_SUCCESS &&
-           apr_stat(&other, bin, APR_FINFO_IDENT, pool) == APR_SUCCESS && one.device == other.device &&
-           one.inode == other.inode;
+    return zk_file_is_same(apr_pstrcat(pool, folder, ".", NULL), bin, pool);
 }
 
 static bool is_service(int64_t pid, const char *bin, apr_pool_t *pool)

@@ -6,6 +6,7 @@
 
 #include <string.h>
 
+#include "base/file.h"
 #include "zkserver/files.h"
 #include "zkserver/service/service_internal.h"
 
@@ -14,12 +15,11 @@ static const char *find_namesake(const zk_verb_arguments_t *words, const char *n
 {
     const char *other;
 
-    if (name == NULL || strpbrk(name, "/\\") != NULL || !zk_verb_is_there(name, pool) ||
-        zk_verb_is_directory(name, pool))
+    if (name == NULL || strpbrk(name, "/\\") != NULL || !zk_file_exists(name, pool) ||
+        zk_file_is_dir(name, pool))
         return NULL;
     other = zk_instance_config_file(words->config_dir, name, pool);
-    return zk_service_is_same_file(zk_service_absolute(name, pool), zk_service_absolute(other, pool), pool) ? NULL
-                                                                                                            : other;
+    return zk_service_is_same_file(zk_verb_absolute(name, pool), zk_verb_absolute(other, pool), pool) ? NULL : other;
 }
 
 bool zk_bare_name_check(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const char *name, bool changes_server)
@@ -43,7 +43,7 @@ void zk_bare_name_report_local(zk_verbs_t *verbs, const zk_verb_arguments_t *wor
 {
     const char *other = find_namesake(words, name, verbs->pool);
 
-    if (other != NULL && zk_verb_is_there(other, verbs->pool))
+    if (other != NULL && zk_file_exists(other, verbs->pool))
         fprintf(verbs->err, "warning: using ./%s, not %s\n", name, other);
     fflush(verbs->err);
 }

@@ -10,11 +10,11 @@
 #include <apr_file_info.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "server/server.h"
 #include "server/settings.h"
 #include "store/datadir.h"
 #include "zkserver/control/own_id.h"
-#include "zkserver/files.h"
 #include "zkserver/service/protect.h"
 
 /* Is DIR a directory, or could it be created in its nearest existing parent? */
@@ -76,7 +76,7 @@ int zk_verb_check(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
         fprintf(verbs->err, "Unable to access datadir: %s\n", note.text);
         return ZK_EXIT_DATA_DIR;
     }
-    if (config->archive_dir != NULL && !zk_verb_is_directory(config->archive_dir, verbs->pool))
+    if (config->archive_dir != NULL && !zk_file_is_dir(config->archive_dir, verbs->pool))
         fprintf(verbs->err, "warning: archive.dir '%s' is not an accessible directory: nothing is archived until you "
                             "create or mount it\n", config->archive_dir);
     zk_own_id_warn(config, verbs->err, verbs->pool);

@@ -15,6 +15,7 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/file_in_use.h"
 #include "base/plat.h"
 #include "base/plat_owner.h"
@@ -74,8 +75,8 @@ static bool may_go_on(zk_verbs_t *verbs, const options_t *options, const zk_inst
 
     for (i = 0; i < 2; i++) {
         if (dirs[i] == NULL ||
-            !zk_verb_is_directory(apr_pstrcat(verbs->pool, dirs[i], "/" ZK_STORE_VERSION_DIR, NULL),
-                                  verbs->pool))
+            !zk_file_is_dir(apr_pstrcat(verbs->pool, dirs[i], "/" ZK_STORE_VERSION_DIR, NULL),
+                            verbs->pool))
             continue;
         if (!options->force) {
             fprintf(verbs->out,

@@ -15,6 +15,7 @@
 #include <apr_lib.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/log.h"
 #include "base/plat.h"
 #include "base/plat_launcher.h"
@@ -91,10 +92,7 @@ static void take_word(java_command_t *command, const char *word)
  * left to the program that runs next.  That program also reports a file that cannot be read. */
 static const apr_array_header_t *expand(const char *argument, apr_pool_t *pool)
 {
-    apr_finfo_t info;
-
-    if (*argument != '@' || apr_stat(&info, argument + 1, APR_FINFO_TYPE, pool) != APR_SUCCESS ||
-        info.filetype != APR_REG)
+    if (*argument != '@' || !zk_file_is_regular(argument + 1, pool))
         return NULL;
     return zk_java_argument_file_read(argument + 1, pool);
 }

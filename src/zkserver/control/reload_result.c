@@ -9,7 +9,6 @@
 #include "base/plat.h"
 #include "base/plat_in_use.h"
 #include "store/datadir.h"
-#include "zkserver/files.h"
 
 #define PREFIX "paddock.reload."
 
@@ -63,9 +62,9 @@ const char *zk_reload_result_take(bool *is_applied, const char *request, apr_poo
     const char *path;
     char *report;
 
-    *is_applied = zk_verb_is_there(result_path(request, true, pool), pool);
+    *is_applied = zk_file_exists(result_path(request, true, pool), pool);
     path = result_path(request, *is_applied, pool);
-    if (!zk_verb_is_there(path, pool))
+    if (!zk_file_exists(path, pool))
         return NULL;
     (void)zk_file_read(&report, NULL, path, REPORT_BYTES_MAX, pool, NULL);
     (void)plat_file_remove(path, pool);

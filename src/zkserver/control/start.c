@@ -20,6 +20,7 @@
 #include <apr_time.h>
 #include <jansson.h>
 
+#include "base/file.h"
 #include "base/log_file.h"
 #include "base/plat.h"
 #include "base/plat_arguments.h"
@@ -80,13 +81,6 @@ static apr_status_t make_parent(const char *path, apr_pool_t *pool, zk_note_t *n
         info.filetype != APR_DIR)
         rv = APR_ENOTDIR; /* APR also succeeds for a file of that name */
     return rv == APR_SUCCESS ? rv : zk_note(note, rv, "cannot create the directory '%s'", dir);
-}
-
-static int64_t size_of(const char *path, apr_pool_t *pool)
-{
-    apr_finfo_t info;
-
-    return apr_stat(&info, path, APR_FINFO_SIZE, pool) == APR_SUCCESS ? info.size : 0;
 }
 
 /* Check that file PATH can be written, before the server that needs it is started; creates its
@@ -270,7 +264,7 @@ static int spawn(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_i
         fprintf(verbs->err, "(waiting up to %d s for process %" PRId64 " to release the data directory)\n",
                 ZK_STOP_TIMEOUT_S, zk_instance_owner(instance));
     fflush(verbs->err);
-    from = size_of(instance->output_file, verbs->pool);
+    from = zk_file_size(instance->output_file, verbs->pool);
     rv = spawn_without_secrets(&pid, zk_verb_command(verbs, words, instance), instance->output_file,
                                verbs->pool);
     if (rv != APR_SUCCESS) {
@@ -494,7 +488,6 @@ typedef const char *find_running_fn_t(zk_verbs_t *verbs, const zk_instance_t *in
 static int stop(zk_verbs_t *verbs, const zk_instance_t *instance, find_running_fn_t *find_running)
 {
     const char *running;
-    apr_finfo_t info;
     int64_t stale = 0;
     int64_t pid = zk_instance_process(instance, &stale);
 
@@ -512,7 +505,7 @@ static int stop(zk_verbs_t *verbs, const zk_instance_t *instance, find_running_f
         return finish(verbs, ZK_VERB_FAILED, "FAILED TO STOP", running);
     if (pid == 0 && running == NULL && find_running == find_any_server)
         running = find_responder(verbs, instance);
-    if (apr_stat(&info, instance->pid_file, APR_FINFO_TYPE, verbs->pool) != APR_SUCCESS)
+    if (!zk_file_exists(instance->pid_file, verbs->pool))
         return finish(verbs, ZK_VERB_OK,
                       apr_psprintf(verbs->pool, "no zookeeper to stop (could not find file %s)",
                                    instance->pid_file),

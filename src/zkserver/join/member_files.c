@@ -278,7 +278,7 @@ static apr_status_t make_private(const char *file, zk_str_t text, const char *da
     if (rv != APR_SUCCESS || apr_stat(&info, file, APR_FINFO_OWNER | APR_FINFO_PROT, pool) != APR_SUCCESS ||
         (info.protection & APR_FPROT_WREAD) == 0)
         return rv;
-    if (!zk_verb_is_there(ports, pool))
+    if (!zk_file_exists(ports, pool))
         rv = zk_file_write_like(ports, zk_str(""), file, 0, pool, note);
     if (rv == APR_SUCCESS && belongs_to_server(&info, data_dir, runs_as_caller, pool))
         plat_file_deny_others(file);
@@ -293,7 +293,7 @@ apr_status_t zk_member_write_config(const char *file, const char *lines, const c
     zk_str_t text = zk_str("# A member of an ensemble; zoo.cfg(5) explains all keys.\n");
     apr_array_header_t *entries;
     apr_status_t rv =
-        zk_verb_is_there(file, scratch)
+        zk_file_exists(file, scratch)
             ? zk_config_read_entries(&entries, &text, file, scratch, note)
             : zk_verb_make_directory(zk_verb_directory_of(file, scratch), scratch, note);
 
@@ -376,9 +376,9 @@ apr_status_t zk_member_set_aside(const char **aside, const char *dir, apr_pool_t
     int i;
 
     *aside = NULL;
-    if (!zk_verb_is_there(from, pool))
+    if (!zk_file_exists(from, pool))
         return APR_SUCCESS;
-    for (i = 1; i < ASIDE_MAX && zk_verb_is_there(to, pool); i++)
+    for (i = 1; i < ASIDE_MAX && zk_file_exists(to, pool); i++)
         to = apr_psprintf(pool, "%s.old-%d", from, i);
     rv = zk_file_replace_within(from, to, ZK_PATIENCE_COMMAND);
     if (rv != APR_SUCCESS)

@@ -4,10 +4,10 @@
 
 #include <string.h>
 
+#include "base/file.h"
 #include "base/log_settings.h"
 #include "base/value.h"
 #include "zkserver/control/own_id.h"
-#include "zkserver/files.h"
 #include "zkserver/join/join.h"
 #include "zkserver/service/service.h"
 
@@ -55,7 +55,7 @@ static const char *take_words(zk_operator_plan_t *plan, const char **config, zk_
         } else if (*config == NULL) {
             *config = word;
         } else {
-            return zk_verb_is_there(word, pool) && !zk_verb_is_there(*config, pool) ? *config : word;
+            return zk_file_exists(word, pool) && !zk_file_exists(*config, pool) ? *config : word;
         }
     }
     return NULL;
@@ -91,7 +91,7 @@ int zk_verb_operate(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const z
     if (wrong != NULL)
         return zk_verb_refuse(verbs, words, "unexpected argument '%s'", wrong);
     if (run == zk_log_level_command && config != NULL && strpbrk(config, "./\\") == NULL &&
-        !zk_verb_is_there(zk_instance_find(words->config_dir, config, verbs->pool)->config_file, verbs->pool))
+        !zk_file_exists(zk_instance_find(words->config_dir, config, verbs->pool)->config_file, verbs->pool))
         return zk_verb_refuse(verbs, words, "'%s' is not a log level "
                                             "(" ZK_LOG_LEVEL_NAMES ") and no configuration", config);
     if (sids != NULL && !take_sids(&plan, sids, verbs->pool))
@@ -113,7 +113,7 @@ int zk_verb_operate(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const z
     code = zk_operator_open(&op, verbs, instance, &plan);
     if (code == ZK_VERB_OK)
         code = run(&op, &plan);
-    else if (plan.connect == NULL && !plan.is_json && !zk_verb_is_there(instance->config_file, verbs->pool))
+    else if (plan.connect == NULL && !plan.is_json && !zk_file_exists(instance->config_file, verbs->pool))
         fputs("Specify the server's zoo.cfg, or its address, such as localhost:2181.\n", verbs->err);
     else if (plan.connect == NULL)
         zk_own_id_warn(instance->survey.config, verbs->err, verbs->pool);

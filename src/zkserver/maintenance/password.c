@@ -1,8 +1,8 @@
 /* password.c -- `password`: prints the superuser's password of a running local server. */
 #include "zkserver/verbs_internal.h"
 
+#include "base/file.h"
 #include "cli/owner.h"
-#include "zkserver/files.h"
 #include "zkserver/maintenance/operator.h"
 
 int zk_password_command(zk_verbs_t *verbs, const zk_instance_t *instance, bool is_named,
@@ -12,7 +12,7 @@ int zk_password_command(zk_verbs_t *verbs, const zk_instance_t *instance, bool i
     const zk_layer_t *unused;
     zk_note_t note = {""};
 
-    if (connect == NULL && !is_named && !zk_verb_is_there(instance->config_file, verbs->pool))
+    if (connect == NULL && !is_named && !zk_file_exists(instance->config_file, verbs->pool))
         connect = "localhost:2181"; /* of a server without a configuration */
     if (connect == NULL)
         (void)zk_verb_find_own(&connect, &unused, instance, verbs->pool, &note); /* a permit needs no certificate */

@@ -37,7 +37,7 @@ apr_status_t zk_pod_restore_take(const zk_pod_t *pod, const char *data_dir, bool
     rv = zk_verb_make_directory(dir, scratch, note);
     if (rv != APR_SUCCESS)
         return rv;
-    if (!zk_verb_is_there(restored, scratch))
+    if (!zk_file_exists(restored, scratch))
         return zk_note(note, ZK_E_NOT_FOUND,
                        "no volume has data, and the Job %s has not restored a backup to this one. If the Job has "
                        "finished, delete it and run helm upgrade to restore, or unset restore.from to start empty",

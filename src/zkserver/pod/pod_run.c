@@ -15,6 +15,7 @@
 #include <string.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "zkserver/control/stop_signal.h"
 #include "zkserver/files.h"
 #include "zkserver/join/member_files.h"
@@ -184,7 +185,7 @@ static apr_status_t find_list(pod_start_t *start, zk_note_t *note)
     const zk_config_t *config = saved->survey.config;
     const zk_member_t *self, *sample;
 
-    if (!zk_verb_is_there(pod->config_file, start->pool))
+    if (!zk_file_exists(pod->config_file, start->pool))
         return list_first(start, note);
     if (config->dynamic_config_file == NULL || config->servers == NULL || config->servers->count == 0)
         return zk_note(note, ZK_E_CONFIG, "%s leads to no list of servers. %s%s", pod->config_file,
@@ -233,7 +234,7 @@ static apr_status_t prepare(pod_start_t *start, zk_note_t *note)
         rv = find_list(start, note);
     if (rv != APR_SUCCESS || start->list_file == NULL)
         return rv;
-    if (!zk_verb_is_there(start->pod->config_file, start->pool))
+    if (!zk_file_exists(start->pod->config_file, start->pool))
         zk_pod_restore_clean(start->data_dir, start->pool);
     return zk_pod_write_config(start->pod, start->data_dir, start->list_file, start->pool, note);
 }

@@ -63,7 +63,7 @@ static void look_into(zk_cluster_t *cluster, const char *name, apr_pool_t *pool)
     for (i = 0; i < sizeof(places) / sizeof(places[0]); i++) {
         const char *path = apr_pstrcat(pool, cluster->dir, "/", name, "/", places[i], NULL);
 
-        if (zk_verb_is_there(path, pool)) {
+        if (zk_file_exists(path, pool)) {
             add_member(cluster, name, path, pool);
             return;
         }
@@ -92,7 +92,7 @@ static bool is_listed(const zk_cluster_member_t *member, const zk_cluster_member
     if (is_numbered(member))
         return list != NULL && zk_server_list_find(list, apr_atoi64(member->name)) != NULL;
     return self != NULL && listed != NULL && zk_member_has_same_addresses(self, listed) &&
-           !zk_verb_is_there(apr_psprintf(pool, "%s/%" APR_INT64_T_FMT, dir, (apr_int64_t)own->server_id), pool);
+           !zk_file_exists(apr_psprintf(pool, "%s/%" APR_INT64_T_FMT, dir, (apr_int64_t)own->server_id), pool);
 }
 
 /* A cluster may have been created beside other servers, as in E:\ or /etc/paddock. */
@@ -236,7 +236,7 @@ apr_status_t zk_cluster_lay_out(const zk_cluster_plan_t *plan, apr_pool_t *pool,
                        "1 to %d",
                        plan->client_port, 65535 - 2 * ZK_CLUSTER_ELECTION_DISTANCE - plan->count);
     for (id = 1; id <= plan->count; id++)
-        if (zk_verb_is_there(apr_psprintf(pool, "%s/%d", plan->dir, id), pool))
+        if (zk_file_exists(apr_psprintf(pool, "%s/%d", plan->dir, id), pool))
             return zk_note(
                 note, APR_EEXIST,
                 "'%s/%d' is there already; start what is there with `pseudo-cluster start "

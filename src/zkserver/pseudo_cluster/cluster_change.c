@@ -315,7 +315,7 @@ int zk_cluster_add(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk
                ? zk_join(verbs, words, NULL, &plan)
                : fail(verbs, &note);
     if (code != ZK_VERB_OK && joining == NULL &&
-        (apr_dir_remove(data_dir, verbs->pool) == APR_SUCCESS || !zk_verb_is_there(data_dir, verbs->pool)))
+        (apr_dir_remove(data_dir, verbs->pool) == APR_SUCCESS || !zk_file_exists(data_dir, verbs->pool)))
         (void)zk_verb_remove_tree(dir, verbs->pool, &note); /* it has not begun: the data directory was empty */
     return code;
 }

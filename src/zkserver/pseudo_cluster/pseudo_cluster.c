@@ -12,6 +12,7 @@
 #include <apr_file_info.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/plat.h"
 #include "base/plat_owner.h"
 #include "base/plat_service.h"
@@ -109,7 +110,7 @@ static bool begins_with_id(const char *what, const char *const *words, int count
         return count > 0 && strcmp(what, "remove") == 0;
     return count > 1 || take_number(words[0], NULL) ||
            (strpbrk(words[0], "/\\") == NULL && words[0][0] != '.' &&
-            zk_verb_is_directory(apr_pstrcat(pool, default_dir, "/", words[0], NULL), pool));
+            zk_file_is_dir(apr_pstrcat(pool, default_dir, "/", words[0], NULL), pool));
 }
 
 /* Fills NOTE. */
@@ -347,7 +348,7 @@ static int on_cluster(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
     zk_note_t note = {""};
     int code;
 
-    if (strcmp(what, "check") == 0 && cluster_words->places_count > 0 && !zk_verb_is_directory(places[0], verbs->pool))
+    if (strcmp(what, "check") == 0 && cluster_words->places_count > 0 && !zk_file_is_dir(places[0], verbs->pool))
         return check(verbs, zk_cluster_of_files(places, cluster_words->places_count, verbs->pool));
     if (zk_cluster_find(&cluster, place_of(cluster_words, verbs->pool), verbs->pool, &note) !=
         APR_SUCCESS)

@@ -11,6 +11,7 @@
 #include <apr_strings.h>
 #include <apr_time.h>
 
+#include "base/file.h"
 #include "base/log.h"
 #include "base/plat.h"
 #include "base/version.h"
@@ -93,7 +94,7 @@ int zk_verb_selftest(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const 
     (void)instance;
     if (!plat_service_can_install())
         return refuse(verbs, ZK_VERB_FAILED, "this command tests Windows services and permissions");
-    if (words->defines->nelts > 0 || !zk_verb_is_directory(parent, verbs->pool))
+    if (words->defines->nelts > 0 || !zk_file_is_dir(parent, verbs->pool))
         return refuse(verbs, ZK_VERB_USAGE, "it takes one folder that exists, or none: selftest [DIR]");
     if (!plat_inspect_is_elevated(verbs->pool))
         return refuse(verbs, ZK_VERB_FAILED, "it installs services: run it from an administrator's prompt");

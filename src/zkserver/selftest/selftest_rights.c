@@ -29,7 +29,7 @@ static const char *check_one(const char *path, const wanted_t *wanted, apr_pool_
         return crowd == NULL ? NULL : apr_psprintf(pool, "%s is open to %s", path, crowd);
     }
     access = plat_inspect_access(wanted->account, path, pool);
-    if (access == wanted->access || !zk_verb_is_there(path, pool)) /* the servers run, and delete files */
+    if (access == wanted->access || !zk_file_exists(path, pool)) /* the servers run, and delete files */
         return NULL;
     return apr_psprintf(pool, "on %s, %s has %s instead of %s", path, wanted->account, words[access],
                         words[wanted->access]);
@@ -41,7 +41,7 @@ static const char *check_tree(const char *path, const wanted_t *wanted, apr_pool
     const char *fault = check_one(path, wanted, pool);
     const char *const *names;
 
-    if (fault != NULL || !zk_verb_is_directory(path, pool))
+    if (fault != NULL || !zk_file_is_dir(path, pool))
         return fault;
     if (zk_dir_list(&names, path, pool, NULL) != APR_SUCCESS)
         return apr_psprintf(pool, "an administrator cannot read %s", path);
@@ -53,7 +53,7 @@ static const char *check_tree(const char *path, const wanted_t *wanted, apr_pool
 /* FAULT, or else the first one below PATH, which must exist. */
 static const char *check_also(zk_selftest_t *test, const char *fault, const char *path, wanted_t wanted)
 {
-    if (fault == NULL && !zk_verb_is_there(path, test->pool))
+    if (fault == NULL && !zk_file_exists(path, test->pool))
         return apr_psprintf(test->pool, "%s is missing", path);
     return fault != NULL ? fault : check_tree(path, &wanted, test->pool);
 }

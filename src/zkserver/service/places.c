@@ -156,7 +156,7 @@ static bool is_stranger(const char *folder, const char *name, apr_pool_t *scratc
         if (matches(ours[i], name))
             return false;
     return !(matches("data*", name) || matches("log*", name)) ||
-           !zk_verb_is_directory(below(folder, name, scratch), scratch) ||
+           !zk_file_is_dir(below(folder, name, scratch), scratch) ||
            has_any(below(folder, name, scratch), is_stranger, scratch);
 }
 
@@ -164,7 +164,7 @@ static bool is_own_home(const char *home, apr_pool_t *pool)
 {
     if (zk_places_parent(home, pool) == NULL)
         return false;
-    if (!zk_verb_is_directory(below(home, "conf", pool), pool))
+    if (!zk_file_is_dir(below(home, "conf", pool), pool))
         return !has_any(home, is_anything, pool);
     return !has_any(home, has_other_program, pool);
 }
@@ -210,8 +210,8 @@ static bool hides_system_library(const char *folder, const char *name, apr_pool_
     const char *own = zk_verb_directory_of(plat_process_path(scratch), scratch);
 
     (void)folder;
-    return system != NULL && matches("*.dll", name) && !zk_verb_is_there(below(own, name, scratch), scratch) &&
-           zk_verb_is_there(below(below(system, "System32", scratch), name, scratch), scratch);
+    return system != NULL && matches("*.dll", name) && !zk_file_exists(below(own, name, scratch), scratch) &&
+           zk_file_exists(below(below(system, "System32", scratch), name, scratch), scratch);
 }
 
 /* In the `conf` of an installation, a server under an ordinary account owns what it has written. */
@@ -224,7 +224,7 @@ const char *zk_places_find_planted(const char *home, apr_pool_t *pool)
     if (found != NULL && found != bin)
         return apr_psprintf(pool, "'%s' would be loaded in place of the library of Windows: remove it", found);
     found = find_any(bin, has_foreign_owner, pool);
-    if (found == NULL && !zk_verb_is_there(below(bin, "zkserver.exe", pool), pool))
+    if (found == NULL && !zk_file_exists(below(bin, "zkserver.exe", pool), pool))
         found = find_any(conf, has_foreign_owner, pool);
     if (found == bin || found == conf)
         return apr_psprintf(pool, "'%s' cannot be listed, so its files cannot be checked: remove it, or give "
@@ -321,7 +321,7 @@ static void add_shared_home(list_t *list, const char *home)
     static const char *const files[] = {"uninstall.exe", "installed-files.txt"};
     const char *conf = below(home, "conf", list->pool);
 
-    if (!zk_verb_is_there(below(home, "installed-files.txt", list->pool), list->pool))
+    if (!zk_file_exists(below(home, "installed-files.txt", list->pool), list->pool))
         return;
     for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++)
         add(list, below(home, files[i], list->pool), PLAT_RIGHTS_PROGRAMS, PLAT_ACCESS_NONE, true)->is_file = true;
@@ -421,7 +421,7 @@ static void add_named_file(void *baton, const zk_config_value_t *value)
         if (!matches(files[i].keys, value->key) || is_in_system_store(list, value->key, path))
             continue;
         path = tidy(zk_value_trim(path, list->pool), list->pool);
-        if (!zk_verb_is_directory(path, list->pool)) /* that is a mistake, and may be anybody's folder */
+        if (!zk_file_is_dir(path, list->pool)) /* that is a mistake, and may be anybody's folder */
             add_file(list, path, PLAT_ACCESS_READ, files[i].is_secret);
     }
 }
@@ -494,7 +494,7 @@ apr_array_header_t *zk_places_of_server(const zk_config_t *config, const char *l
         add_home(&list, home);
         for (int i = 0; i < list.places->nelts; i++)
             APR_ARRAY_IDX(list.places, i, zk_place_t).is_build =
-                zk_verb_is_there(below(home, "CMakeCache.txt", pool), pool);
+                zk_file_exists(below(home, "CMakeCache.txt", pool), pool);
     }
     if (config->file != NULL)
         add_configuration(&list, config->file);

@@ -12,6 +12,7 @@
 #include <apr_strings.h>
 #include <apr_user.h>
 
+#include "base/file.h"
 #include "base/log.h"
 #include "base/plat.h"
 #include "base/plat_service.h"
@@ -123,7 +124,7 @@ static bool protect_place(const zk_place_t *place, const char *service, bool ins
     }
     if (is_behind_link(place->path, scratch, &note))
         return complain(err, note.text, "");
-    if (!zk_verb_is_there(place->path, scratch))
+    if (!zk_file_exists(place->path, scratch))
         return true;
     if (place->is_unlisted && insists) {
         zk_note(&note, APR_SUCCESS, "'%s' cannot be listed, so the server's files in it keep their rights",
@@ -197,7 +198,7 @@ static const char *find_unprivileged_owner(const char *dir, apr_pool_t *pool)
     char *name = NULL;
     apr_finfo_t info;
 
-    if (apr_stat(&info, zk_verb_is_there(data, pool) ? data : dir, APR_FINFO_USER, pool) != APR_SUCCESS ||
+    if (apr_stat(&info, zk_file_exists(data, pool) ? data : dir, APR_FINFO_USER, pool) != APR_SUCCESS ||
         info.user == 0)
         return NULL;
     if (apr_uid_name_get(&name, info.user, pool) == APR_SUCCESS)
@@ -392,7 +393,7 @@ int zk_verb_protect(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const z
     }
     all = zk_places_of_home(zk_places_home(verbs->pool), verbs->pool);
     is_done = zk_protect_places(all, NULL, verbs->err, verbs->pool);
-    if (zk_verb_is_there(instance->config_file, verbs->pool))
+    if (zk_file_exists(instance->config_file, verbs->pool))
         is_done &= protect_instance(verbs, words, instance, all);
     is_done &= protect_services(verbs, instance, all);
     zk_protect_warn(all, verbs->err, verbs->pool);

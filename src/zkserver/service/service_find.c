@@ -7,8 +7,10 @@
 #include <apr_cstr.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/plat.h"
 #include "base/plat_service.h"
+#include "zkserver/files.h"
 #include "zkserver/service/as_service.h"
 
 /* ---- failures ---- */
@@ -34,26 +36,10 @@ static int unknown(zk_verbs_t *verbs, const char *name)
 
 /* ---- which service ---- */
 
-const char *zk_service_absolute(const char *path, apr_pool_t *pool)
-{
-    char *full = NULL;
-
-    if (apr_filepath_merge(&full, NULL, path, APR_FILEPATH_TRUENAME | APR_FILEPATH_NATIVE, pool) !=
-        APR_SUCCESS)
-        return path;
-    return full;
-}
-
 /* A unit may name its configuration by way of a link. */
 bool zk_service_is_same_file(const char *a, const char *b, apr_pool_t *pool)
 {
-    apr_finfo_t of_a, of_b;
-
-    if (plat_service_can_install())
-        return apr_cstr_casecmp(a, b) == 0;
-    return strcmp(a, b) == 0 || (apr_stat(&of_a, a, APR_FINFO_IDENT, pool) == APR_SUCCESS &&
-                                 apr_stat(&of_b, b, APR_FINFO_IDENT, pool) == APR_SUCCESS &&
-                                 of_a.device == of_b.device && of_a.inode == of_b.inode);
+    return plat_service_can_install() ? apr_cstr_casecmp(a, b) == 0 : zk_file_is_same(a, b, pool);
 }
 
 /* The service of this installation that runs the configuration FILE (absolute); NULL if there is
@@ -75,7 +61,7 @@ const char *zk_service_of(const char *file, apr_pool_t *pool)
 
 const char *zk_service_of_instance(const zk_instance_t *instance, apr_pool_t *pool)
 {
-    return zk_service_of(zk_service_absolute(instance->config_file, pool), pool);
+    return zk_service_of(zk_verb_absolute(instance->config_file, pool), pool);
 }
 
 /* The instance that PARAMETERS describe, with its log as output and its words as defines. */
@@ -96,7 +82,7 @@ static const zk_instance_t *instance_of(zk_verbs_t *verbs, zk_verb_arguments_t *
 int zk_service_find(zk_verbs_t *verbs, zk_verb_arguments_t *words, const zk_instance_t **instance,
                     bool needed)
 {
-    const char *file = zk_service_absolute((*instance)->config_file, verbs->pool);
+    const char *file = zk_verb_absolute((*instance)->config_file, verbs->pool);
     plat_service_state_t state = PLAT_SERVICE_ABSENT;
     plat_service_parameters_t parameters;
     zk_note_t note = {""};

@@ -21,6 +21,7 @@
 #include "base/plat.h"
 #include "base/plat_service.h"
 #include "base/plat_unit.h"
+#include "zkserver/files.h"
 #include "config/java_options.h"
 #include "zkserver/service/as_service.h"
 #include "zkserver/service/places.h"
@@ -304,7 +305,7 @@ int zk_service_may_run(zk_verbs_t *verbs, const char *name, const zk_instance_t 
     code = check_name(verbs, name);
     if (code != ZK_VERB_OK || (present != NULL && apr_cstr_casecmp(present, name) == 0))
         return code;
-    return check_free(verbs, name, zk_service_absolute(instance->config_file, verbs->pool));
+    return check_free(verbs, name, zk_verb_absolute(instance->config_file, verbs->pool));
 }
 
 static const char *const *command_of(const char *name, apr_pool_t *pool)
@@ -419,9 +420,9 @@ int zk_verb_install(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
         code = check_name(verbs, name);
     if (code != ZK_VERB_OK)
         return code;
-    parameters.config_file = zk_service_absolute(instance->config_file, verbs->pool);
+    parameters.config_file = zk_verb_absolute(instance->config_file, verbs->pool);
     parameters.log_file = apr_psprintf(verbs->pool, "%s\\zookeeper-%s-server-%s.log",
-                                       zk_service_absolute(instance->log_dir, verbs->pool), name,
+                                       zk_verb_absolute(instance->log_dir, verbs->pool), name,
                                        host_name(verbs->pool));
     parameters.args = list_of(words->defines, verbs->pool);
     code = check_free(verbs, name, parameters.config_file);

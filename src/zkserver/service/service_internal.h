@@ -13,14 +13,11 @@ enum { ZK_SERVICE_STOP_MS_MAX = 60000 };
 /* Print why the service manager refused; returns the exit code. */
 int zk_service_refused(zk_verbs_t *verbs, apr_status_t rv, const zk_note_t *note);
 
-/* PATH from the root, in POOL; unchanged if unknown. */
-const char *zk_service_absolute(const char *path, apr_pool_t *pool);
-
 /* The service of this installation that runs the configuration FILE (absolute); NULL if there is
  * none. */
 const char *zk_service_of(const char *file, apr_pool_t *pool);
 
-/* Do A and B name the same file?  On Windows, both must come from zk_service_absolute. */
+/* Do A and B name the same file?  On Windows, both must come from zk_verb_absolute. */
 bool zk_service_is_same_file(const char *a, const char *b, apr_pool_t *pool);
 
 /* START as text, as `config` and `list` show it. */

@@ -14,6 +14,7 @@
 #include <apr_file_info.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/plat.h"
 #include "base/plat_unit.h"
 #include "config/java_options.h"
@@ -42,16 +43,16 @@ static void find_programs(zk_unit_t *unit, apr_pool_t *pool)
     const char *log_dir = zk_instance_environment("ZOO_LOG_DIR", pool);
 
     unit->program = plat_process_path(pool);
-    if (bin != NULL && env_dir != NULL && zk_verb_is_there(apr_pstrcat(pool, bin, "/zkServer.sh", NULL), pool)) {
-        const char *beside = zk_service_absolute(apr_pstrcat(pool, bin, "/zkserver", NULL), pool);
+    if (bin != NULL && env_dir != NULL && zk_file_exists(apr_pstrcat(pool, bin, "/zkServer.sh", NULL), pool)) {
+        const char *beside = zk_verb_absolute(apr_pstrcat(pool, bin, "/zkserver", NULL), pool);
 
-        unit->script = zk_service_absolute(apr_pstrcat(pool, bin, "/zkServer.sh", NULL), pool);
-        unit->env_dir = zk_service_absolute(env_dir, pool);
-        if (zk_verb_is_there(beside, pool))
+        unit->script = zk_verb_absolute(apr_pstrcat(pool, bin, "/zkServer.sh", NULL), pool);
+        unit->env_dir = zk_verb_absolute(env_dir, pool);
+        if (zk_file_exists(beside, pool))
             unit->program = beside;
     }
-    unit->log_dir = log_dir != NULL ? zk_service_absolute(log_dir, pool) : NULL;
-    unit->home = zk_service_absolute(apr_pstrcat(pool, unit->program, "/../..", NULL), pool);
+    unit->log_dir = log_dir != NULL ? zk_verb_absolute(log_dir, pool) : NULL;
+    unit->home = zk_verb_absolute(apr_pstrcat(pool, unit->program, "/../..", NULL), pool);
 }
 
 static void list_places(zk_unit_t *unit, const zk_config_t *config, const apr_array_header_t *places, apr_pool_t *pool)
@@ -72,7 +73,7 @@ static void list_places(zk_unit_t *unit, const zk_config_t *config, const apr_ar
     }
     APR_ARRAY_PUSH(unit->optional, const char *) = conf;
     if (archive != NULL) { /* systemd can look at the folder above a mount that is missing or hangs */
-        const char *path = zk_service_absolute(archive, pool);
+        const char *path = zk_verb_absolute(archive, pool);
         const char *above = zk_places_parent(path, pool);
 
         APR_ARRAY_PUSH(unit->optional, const char *) = above != NULL && strcmp(above, "/") != 0 ? above : path;
@@ -127,7 +128,7 @@ static bool may_use(const char *user, const char *folder, apr_pool_t *pool)
 {
     const char *store = apr_pstrcat(pool, folder, "/" ZK_STORE_VERSION_DIR, NULL);
 
-    return may_write(user, folder) && (!zk_verb_is_there(store, pool) || may_write(user, store));
+    return may_write(user, folder) && (!zk_file_exists(store, pool) || may_write(user, store));
 }
 
 static bool is_ours_to_give(const zk_unit_t *unit, const char *folder, const apr_array_header_t *places)
@@ -144,7 +145,7 @@ static bool provide_folder(zk_verbs_t *verbs, const zk_unit_t *unit, const char 
                            const apr_array_header_t *places, zk_note_t *note)
 {
     const char *owner = apr_pstrcat(verbs->pool, unit->user, ":", NULL);
-    bool is_new = !zk_verb_is_there(folder, verbs->pool);
+    bool is_new = !zk_file_exists(folder, verbs->pool);
     zk_note_t said = {""};
 
     if (is_new && PLAT_UNIT_RUN(&said, "install", "-d", "-m", "0750", folder) != APR_SUCCESS)
@@ -185,7 +186,7 @@ static bool check_env_files(const zk_unit_t *unit, apr_pool_t *pool, zk_note_t *
         const char *path = apr_pstrcat(pool, unit->env_dir, names[i], NULL);
         zk_note_t said = {""};
 
-        if (zk_verb_is_there(path, pool) &&
+        if (zk_file_exists(path, pool) &&
             PLAT_UNIT_RUN(&said, "runuser", "-u", unit->user, "--", "test", "-r", path) != APR_SUCCESS) {
             zk_note(note, APR_SUCCESS, "the user %s cannot read '%s'", unit->user, path);
             return false;

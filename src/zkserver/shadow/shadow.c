@@ -203,7 +203,7 @@ static apr_status_t make_place(shadow_t *shadow, zk_note_t *note)
             zk_note(note, APR_SUCCESS, "%s; name one with --data", apr_pstrdup(pool, note->text));
     } else {
         shadow->data_dir = zk_verb_absolute(given, pool);
-        rv = zk_verb_is_there(shadow->data_dir, pool)
+        rv = zk_file_exists(shadow->data_dir, pool)
                  ? APR_SUCCESS
                  : apr_dir_make_recursive(shadow->data_dir, DIRECTORY_PROTECTION, pool);
         if (rv != APR_SUCCESS)
@@ -212,7 +212,7 @@ static apr_status_t make_place(shadow_t *shadow, zk_note_t *note)
     if (rv != APR_SUCCESS)
         return rv;
     shadow->log_path = apr_pstrcat(pool, shadow->data_dir, "/" LOG_NAME, NULL);
-    if (given != NULL && !zk_verb_is_there(shadow->log_path, pool) &&
+    if (given != NULL && !zk_file_exists(shadow->log_path, pool) &&
         !is_empty(shadow->data_dir, pool))
         return zk_note(note, ZK_E_USAGE,
                        "'%s' is not empty, and not from an earlier `shadow`: --data needs a "

@@ -17,6 +17,7 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "config/config.h"
 #include "store/continuity.h"
 #include "store/datadir.h"
@@ -389,7 +390,7 @@ static bool find_directories(zk_tool_t *tool, check_words_t *words)
     zk_note_t note = {""};
     int i;
 
-    if (words->dirs_count == 1 && zk_tool_is_file(words->dirs[0], tool->pool)) {
+    if (words->dirs_count == 1 && zk_file_is_regular(words->dirs[0], tool->pool)) {
         if (zk_tool_read_config(&words->config, words->dirs[0], tool->pool, &note) != APR_SUCCESS) {
             fprintf(tool->err, "%s\n", note.text);
             return false;
@@ -399,7 +400,7 @@ static bool find_directories(zk_tool_t *tool, check_words_t *words)
         words->dirs[1] = words->config.log_dir;
     }
     for (i = 0; i < 2 && words->dirs[i] != NULL; i++)
-        if (!zk_tool_is_dir(words->dirs[i], tool->pool)) {
+        if (!zk_file_is_dir(words->dirs[i], tool->pool)) {
             fprintf(tool->err, "'%s' is not a directory\n", words->dirs[i]);
             return false;
         }

@@ -382,15 +382,13 @@ static void check_unfinished(java_job_t *job, const zk_store_t *store,
                              const zk_store_loaded_t *loaded)
 {
     apr_pool_t *pool = job->tool->pool;
-    apr_finfo_t info;
 
     if (loaded->install_pending)
         say(job, ZK_TOOL_INVALID,
             "it would start with an old state: a leader's snapshot is not installed yet; start "
             "Paddock here once, and stop it when it serves");
     if ((job->config == NULL || names_ensemble(job)) &&
-        apr_stat(&info, apr_pstrcat(pool, zk_store_snapshot_dir(store), "/" ZK_STORE_NO_VOTE, NULL),
-                 APR_FINFO_TYPE, pool) == APR_SUCCESS)
+        zk_file_exists(apr_pstrcat(pool, zk_store_snapshot_dir(store), "/" ZK_STORE_NO_VOTE, NULL), pool))
         say(job, ZK_TOOL_INVALID,
             "it would vote without the state that was put aside here as damaged; start Paddock "
             "here "

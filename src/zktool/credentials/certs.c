@@ -129,10 +129,7 @@ static const char *path_of(const certs_order_t *order, const char *file)
 
 static bool exists(const certs_order_t *order, const char *file)
 {
-    apr_finfo_t info;
-    apr_status_t rv = apr_stat(&info, path_of(order, file), APR_FINFO_TYPE, order->tool->pool);
-
-    return rv == APR_SUCCESS || rv == APR_INCOMPLETE;
+    return zk_file_exists(path_of(order, file), order->tool->pool);
 }
 
 /* No file may exist, nor be asked for twice. */

@@ -8,9 +8,9 @@
 #include <limits.h>
 #include <string.h>
 
-#include <apr_file_info.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/value.h"
 #include "store/datadir.h"
 #include "zktool/configured.h"
@@ -27,11 +27,10 @@ static void print_removed(void *baton, const char *path, apr_time_t mtime)
 /* The directory version-2 in DIR, or DIR itself if that is its name. */
 static const char *data_dir_of(zk_tool_t *tool, const char *dir)
 {
-    apr_finfo_t info;
     const char *below = apr_pstrcat(tool->pool, dir, "/" ZK_STORE_VERSION_DIR, NULL);
 
     if (strcmp(zk_tool_base_name(dir), ZK_STORE_VERSION_DIR) == 0 &&
-        apr_stat(&info, below, APR_FINFO_TYPE, tool->pool) != APR_SUCCESS)
+        !zk_file_exists(below, tool->pool))
         return dir;
     return below;
 }
@@ -41,12 +40,11 @@ static int purge(zk_tool_t *tool, const zk_arguments_t *arguments, const char *c
 {
     const char *count_text = zk_arguments_value(arguments, "-n");
     zk_note_t note = {""};
-    apr_finfo_t info;
     int64_t count = 0;
     apr_status_t rv;
 
     for (int i = 0; i < 2; i++)
-        if (apr_stat(&info, dirs[i], APR_FINFO_TYPE, tool->pool) != APR_SUCCESS)
+        if (!zk_file_exists(dirs[i], tool->pool))
             return zk_tool_refuse(tool, arguments, "Path '%s' does not exist. ", dirs[i]);
     if (!zk_argument_read_number(&count, count_text, INT_MIN, INT_MAX))
         return zk_tool_refuse(tool, arguments, "'%s' can not be parsed to integer.", count_text);
@@ -59,11 +57,7 @@ static int purge(zk_tool_t *tool, const zk_arguments_t *arguments, const char *c
 
 static bool is_same_directory(const char *a, const char *b, apr_pool_t *pool)
 {
-    apr_finfo_t of_a, of_b;
-
-    return b != NULL && apr_stat(&of_a, a, APR_FINFO_IDENT, pool) == APR_SUCCESS &&
-           apr_stat(&of_b, b, APR_FINFO_IDENT, pool) == APR_SUCCESS && of_a.device == of_b.device &&
-           of_a.inode == of_b.inode;
+    return b != NULL && zk_file_is_same(a, b, pool);
 }
 
 /* zkCleanup.sh always passes --config.  One directory of that server then stands for both of its directories. */

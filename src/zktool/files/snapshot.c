@@ -14,6 +14,7 @@
 #include <apr_time.h>
 
 #include "base/base64.h"
+#include "base/file.h"
 #include "base/plat.h"
 #include "store/datadir.h"
 #include "zktool/files/snapshot_tree.h"
@@ -161,10 +162,9 @@ int zk_tool_snapshot(zk_tool_t *tool, const zk_arguments_t *arguments)
     const char *file = arguments->words[0];
     bool with_data = zk_arguments_has(arguments, "-d");
     bool as_json = zk_arguments_has(arguments, "--json");
-    apr_finfo_t info;
     char *full;
 
-    if (apr_stat(&info, file, APR_FINFO_TYPE, tool->pool) != APR_SUCCESS) {
+    if (!zk_file_exists(file, tool->pool)) {
         if (apr_filepath_merge(&full, NULL, file, 0, tool->pool) != APR_SUCCESS)
             full = (char *)(uintptr_t)file;
         fprintf(tool->err, "File '%s' does not exist.\n", full);

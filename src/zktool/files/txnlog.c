@@ -17,6 +17,7 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/plat.h"
 #include "store/continuity.h"
 #include "store/txnlog_end.h"
@@ -302,12 +303,11 @@ static int take_records(txnlog_job_t *job)
 
 static int dump(txnlog_job_t *job)
 {
-    apr_finfo_t info;
     int code;
 
     if (job->words.recover) {
         job->output = apr_pstrcat(job->tool->pool, job->words.file, ".fixed", NULL);
-        if (apr_stat(&info, job->output, APR_FINFO_TYPE, job->tool->pool) == APR_SUCCESS) {
+        if (zk_file_exists(job->output, job->tool->pool)) {
             fprintf(job->tool->err, "Recovery file %s already exists or not writable\n",
                     job->output);
             return ZK_TOOL_FAILED;
@@ -422,7 +422,7 @@ int zk_tool_txnlog(zk_tool_t *tool, const zk_arguments_t *arguments)
     if (job.words.chop != (job.words.zxid_text != NULL))
         return zk_tool_refuse(tool, arguments, "-c and -z are used together");
     tell_idle_words(tool->err, &job.words, arguments);
-    if (!zk_tool_is_file(job.words.file, tool->pool)) {
+    if (!zk_file_is_regular(job.words.file, tool->pool)) {
         fprintf(tool->err, "File doesn't exist or not readable: %s\n", job.words.file);
         return ZK_TOOL_FAILED;
     }

@@ -18,14 +18,6 @@
 #include "store/store.h"
 #include "zktool/text.h"
 
-static bool is_dir(const char *path, apr_pool_t *pool)
-{
-    apr_finfo_t info;
-    apr_status_t rv = apr_stat(&info, path, APR_FINFO_TYPE, pool);
-
-    return (rv == APR_SUCCESS || rv == APR_INCOMPLETE) && info.filetype == APR_DIR;
-}
-
 /* How many logs and snapshots are in the folder DIR. */
 static apr_status_t count_files(size_t *count, const char *dir, apr_pool_t *pool, zk_note_t *note)
 {
@@ -43,7 +35,7 @@ static bool has_files(const char *dir, apr_pool_t *pool)
 {
     size_t count = 0;
 
-    return is_dir(dir, pool) && count_files(&count, dir, pool, NULL) == APR_SUCCESS && count > 0;
+    return zk_file_is_dir(dir, pool) && count_files(&count, dir, pool, NULL) == APR_SUCCESS && count > 0;
 }
 
 static bool has_server_name(const char *path)
@@ -58,7 +50,7 @@ static bool may_have_files(const char *dir, apr_pool_t *pool)
 {
     size_t count = 0;
 
-    return is_dir(dir, pool) &&
+    return zk_file_is_dir(dir, pool) &&
            (count_files(&count, dir, pool, NULL) == APR_SUCCESS ? count > 0 : has_server_name(dir));
 }
 
@@ -128,20 +120,20 @@ void zk_tool_find_archive(zk_tool_archive_t *archive, const char *data_dir, cons
     zk_note_t note = {""};
     const char *folder;
     size_t count = 0;
-    apr_status_t rv = zk_store_archived_read(&archived, is_dir(files, pool) ? files : data_dir, pool, &note);
+    apr_status_t rv = zk_store_archived_read(&archived, zk_file_is_dir(files, pool) ? files : data_dir, pool, &note);
 
     memset(archive, 0, sizeof(*archive));
     if (rv != APR_SUCCESS) {
         if (!APR_STATUS_IS_ENOENT(rv))
             archive->trouble = apr_psprintf(pool, "the location of the archive is unknown: %s", note.text);
-        else if (configured != NULL && !is_dir(configured, pool))
+        else if (configured != NULL && !zk_file_is_dir(configured, pool))
             archive->trouble = apr_psprintf(pool, "the archive '%s' is missing", configured);
         else if (configured != NULL)
             archive->older = quote(list_folders(configured, "", pool), pool);
         return;
     }
     folder = apr_pstrcat(pool, archived.dir, "/", archived.folder, NULL);
-    if (!is_dir(folder, pool))
+    if (!zk_file_is_dir(folder, pool))
         archive->trouble =
             apr_psprintf(pool, "the archive '%s' is missing or cannot be read", folder);
     else if (count_files(&count, folder, pool, &note) != APR_SUCCESS)
@@ -163,7 +155,7 @@ bool zk_tool_is_archived(const char *dir, apr_pool_t *pool)
         return false;
     /* Only an archive compresses logs.  A new one has just a snapshot, which a data directory keeps in version-2. */
     if (count == 0 && strstr(dir, ZK_STORE_VERSION_DIR) == NULL &&
-        !is_dir(apr_pstrcat(pool, dir, "/" ZK_STORE_VERSION_DIR, NULL), pool))
+        !zk_file_is_dir(apr_pstrcat(pool, dir, "/" ZK_STORE_VERSION_DIR, NULL), pool))
         (void)zk_data_files_list(&files, &count, dir, "snapshot", pool, NULL);
     return count > 0 && zk_data_name_compression(files[0].name) == ZK_COMPRESSION_GZIP;
 }
@@ -172,7 +164,7 @@ const apr_array_header_t *zk_tool_list_archive(const char *dir, apr_pool_t *pool
 {
     apr_array_header_t *found = apr_array_make(pool, 1, sizeof(const char *));
 
-    if (!is_dir(apr_pstrcat(pool, dir, "/" ZK_STORE_VERSION_DIR, NULL), pool) && !has_files(dir, pool))
+    if (!zk_file_is_dir(apr_pstrcat(pool, dir, "/" ZK_STORE_VERSION_DIR, NULL), pool) && !has_files(dir, pool))
         apr_array_cat(found, list_folders(dir, "", pool));
     if (found->nelts == 0)
         APR_ARRAY_PUSH(found, const char *) = dir;

@@ -9,6 +9,7 @@
 #include <apr_strings.h>
 #include <apr_tables.h>
 
+#include "base/file.h"
 #include "base/plat.h"
 #include "store/datadir.h"
 #include "store/logged.h"
@@ -42,11 +43,11 @@ const char *zk_tool_find_config(apr_pool_t *pool)
     path = dir != NULL && zk_tool_base_name(name) == name ? apr_pstrcat(pool, dir, "/", name, NULL)
                                                           : name;
     if (dir != NULL || zk_tool_base_name(name) != name)
-        return zk_tool_is_file(path, pool) ? path : NULL;
+        return zk_file_is_regular(path, pool) ? path : NULL;
     for (i = 0; program != NULL && i < sizeof(places) / sizeof(places[0]); i++) {
         path = apr_psprintf(pool, "%.*s%s/%s", (int)(zk_tool_base_name(program) - program), program,
                             places[i], name);
-        if (zk_tool_is_file(path, pool))
+        if (zk_file_is_regular(path, pool))
             return path;
     }
     return NULL;
@@ -110,7 +111,7 @@ static apr_status_t add_word(sources_t *sources, const char *word, apr_pool_t *p
 
     if (zk_tool_is_backup(word, pool))
         return zk_note(note, ZK_E_USAGE, "'%s' is a backup, so it must be the only source", word);
-    if (zk_tool_is_file(word, pool))
+    if (zk_file_is_regular(word, pool))
         return add_config(sources, word, pool, note);
     rv = zk_tool_enter_archive(&word, pool, note);
     if (rv == APR_SUCCESS)
@@ -238,7 +239,7 @@ bool zk_tool_lacks_logs(const zk_history_t *history, bool *is_certain, apr_pool_
         if (strcmp(zk_tool_base_name(dir), ZK_STORE_VERSION_DIR) != 0 && last == NULL)
             continue;
         if ((last != NULL && strcmp(last, ".") == 0) ||
-            zk_tool_is_file(apr_pstrcat(pool, dir, "/" ZK_STORE_UNSTARTED, NULL), pool))
+            zk_file_is_regular(apr_pstrcat(pool, dir, "/" ZK_STORE_UNSTARTED, NULL), pool))
             return false; /* a log directory, or restored data: no log was written yet */
         lacks = true;
         *is_certain |= last != NULL;

@@ -6,6 +6,7 @@
 
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/host.h"
 #include "config/config.h"
 #include "history/deletion.h"
@@ -29,7 +30,7 @@ static const char *find_server(const char *path, bool wants_tls, apr_pool_t *poo
     bool is_secure;
     int32_t port;
 
-    if (path == NULL || !zk_tool_is_file(path, pool) ||
+    if (path == NULL || !zk_file_is_regular(path, pool) ||
         zk_tool_read_config(&config, path, pool, &ignored) != APR_SUCCESS)
         return NULL;
     server = config.server;

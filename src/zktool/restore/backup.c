@@ -12,6 +12,7 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/file_in_use.h"
 #include "base/plat.h"
 #include "history/save.h"
@@ -142,7 +143,7 @@ int zk_tool_backup(zk_tool_t *tool, const zk_arguments_t *arguments)
 
     if (strcmp(file, "-") == 0)
         return zk_tool_refuse(tool, arguments, "a backup is not written to standard output; write ./- for that name");
-    if (zk_tool_is_file(file, tool->pool) || zk_tool_is_dir(file, tool->pool)) {
+    if (zk_file_is_regular(file, tool->pool) || zk_file_is_dir(file, tool->pool)) {
         fprintf(tool->err,
                 "'%s' exists, and is not overwritten; the new file comes first: zktool backup FILE [CONFIG|DIR...]\n",
                 file);

@@ -8,6 +8,7 @@
 #include <apr_mmap.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/file_in_use.h"
 #include "cli/backup_format.h"
 #include "store/datadir.h"
@@ -19,7 +20,7 @@ static zk_compression_t find_compression(const char *path, apr_pool_t *scratch)
     apr_file_t *file;
     char first = 0;
 
-    if (zk_tool_is_file(path, scratch) && /* a pipe can be read only once */
+    if (zk_file_is_regular(path, scratch) && /* a pipe can be read only once */
         zk_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, scratch) == APR_SUCCESS) {
         (void)apr_file_getc(&first, file);
         apr_file_close(file);
@@ -102,7 +103,7 @@ apr_status_t zk_tool_open_backup(zk_history_t **history, const char *path, apr_p
 
 bool zk_tool_looks_like_backup(const char *path, apr_pool_t *scratch)
 {
-    return zk_tool_is_file(path, scratch) &&
+    return zk_file_is_regular(path, scratch) &&
            (zk_data_name_compression(path) != ZK_COMPRESSION_NONE ||
             find_compression(path, scratch) != ZK_COMPRESSION_NONE || zk_snapshot_looks_whole(path, scratch));
 }

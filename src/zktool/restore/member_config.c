@@ -81,7 +81,7 @@ static apr_status_t save_copy(const zk_tool_t *tool, const char *path, zk_str_t 
     const char *copy = path;
     apr_status_t rv;
 
-    for (int i = 1; zk_tool_is_file(copy, tool->pool); i++)
+    for (int i = 1; zk_file_is_regular(copy, tool->pool); i++)
         copy = apr_psprintf(tool->pool, "%s.old-%d", path, i);
     rv = zk_file_write_like(copy, content, path, 0, tool->pool, note);
     if (rv == APR_SUCCESS)

@@ -60,7 +60,7 @@ static bool has_parent(const char *dir, apr_pool_t *pool)
     char *whole, *parent;
 
     return apr_filepath_merge(&whole, NULL, dir, 0, pool) == APR_SUCCESS &&
-           apr_filepath_merge(&parent, whole, "..", 0, pool) == APR_SUCCESS && zk_tool_is_dir(parent, pool);
+           apr_filepath_merge(&parent, whole, "..", 0, pool) == APR_SUCCESS && zk_file_is_dir(parent, pool);
 }
 
 /* TO has files, such as myid or a renamed version-2.  It must have no snapshot and no log. */

@@ -9,6 +9,7 @@
 
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "zktool/configured.h"
 #include "zktool/history/archive_files.h"
 #include "zktool/history/history_files.h"
@@ -106,7 +107,7 @@ static void add_file(recover_job_t *job, const char *path)
                 note.text);
         return;
     }
-    if (zk_tool_is_dir(config.data_dir, pool) && (config.log_dir == NULL || zk_tool_is_dir(config.log_dir, pool))) {
+    if (zk_file_is_dir(config.data_dir, pool) && (config.log_dir == NULL || zk_file_is_dir(config.log_dir, pool))) {
         (void)zk_candidate_open(add_survivor(job, path), &path, 1, pool);
     } else {
         add_directory(job, config.data_dir);
@@ -279,7 +280,7 @@ static apr_status_t recover_newest(recover_job_t *job, const zk_arguments_t *arg
     zk_past_t *past;
 
     for (int i = 0; i < arguments->count; i++)
-        (zk_tool_is_file(arguments->words[i], tool->pool) ? add_file : add_directory)(job, arguments->words[i]);
+        (zk_file_is_regular(arguments->words[i], tool->pool) ? add_file : add_directory)(job, arguments->words[i]);
     examine_all(job);
     for (int i = 0; i < job->survivors->nelts; i++)
         print_survivor(job, survivor_at(job, i));
@@ -318,7 +319,7 @@ int zk_tool_recover(zk_tool_t *tool, const zk_arguments_t *arguments)
     if (has_time && zk_arguments_has(arguments, "--use"))
         return zk_tool_refuse(tool, arguments, "--at and --use exclude each other; pass only the source to restore");
     for (int i = 0; i < arguments->count; i++)
-        if (!zk_tool_is_file(arguments->words[i], tool->pool) && !zk_tool_is_dir(arguments->words[i], tool->pool))
+        if (!zk_file_is_regular(arguments->words[i], tool->pool) && !zk_file_is_dir(arguments->words[i], tool->pool))
             return zk_tool_refuse(tool, arguments, "'%s' does not exist or is not accessible", arguments->words[i]);
     dirs.dry_run = zk_arguments_has(arguments, "--dry-run");
     dirs.expires_sessions = zk_expire_sessions_is_wanted(arguments);

@@ -69,13 +69,13 @@ static int check_dirs(const zk_tool_t *tool, const char *data, const char *logs)
 {
     apr_finfo_t info;
     apr_status_t rv = apr_stat(&info, data, APR_FINFO_TYPE, tool->pool);
-    const char *file = logs == NULL || zk_tool_is_file(data, tool->pool) ? data : logs;
+    const char *file = logs == NULL || zk_file_is_regular(data, tool->pool) ? data : logs;
 
     if (APR_STATUS_IS_ENOENT(rv)) {
         fprintf(tool->err, "'%s' does not exist\n", data);
         return ZK_TOOL_FAILED;
     }
-    if (!zk_tool_is_file(file, tool->pool))
+    if (!zk_file_is_regular(file, tool->pool))
         return ZK_TOOL_OK;
     fprintf(tool->err, "'%s' is a file; if it is a backup, restore it with: zktool recover --to DIR %s\n", file, file);
     return ZK_TOOL_INVALID;
