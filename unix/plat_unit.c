@@ -20,6 +20,7 @@
 #include "base/plat_service.h"
 #include "base/plat_sync.h"
 #include "base/plat_reload.h"
+#include "base/text.h"
 
 #define UNITS "/etc/systemd/system"
 #define INSTANCES "/etc/paddock"
@@ -245,11 +246,6 @@ static bool is_same_file(const char *a, const char *b)
     return stat(a, &of_a) == 0 && stat(b, &of_b) == 0 && of_a.st_dev == of_b.st_dev && of_a.st_ino == of_b.st_ino;
 }
 
-static int compare_names(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
-
 apr_status_t plat_service_list(const char *const **names, const char *path, apr_pool_t *pool, zk_note_t *note)
 {
     apr_array_header_t *found = apr_array_make(pool, 4, sizeof(const char *));
@@ -270,7 +266,7 @@ apr_status_t plat_service_list(const char *const **names, const char *path, apr_
         if (program != NULL && is_same_file(program, path))
             APR_ARRAY_PUSH(found, const char *) = name;
     }
-    qsort(found->elts, (size_t)found->nelts, sizeof(const char *), compare_names);
+    qsort(found->elts, (size_t)found->nelts, sizeof(const char *), zk_text_compare_items);
     APR_ARRAY_PUSH(found, const char *) = NULL;
     *names = (const char *const *)(void *)found->elts;
     return APR_SUCCESS;

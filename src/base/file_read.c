@@ -11,11 +11,7 @@
 
 #include "base/file_in_use.h"
 #include "base/file_readers.h"
-
-static int compare_names(const void *left, const void *right)
-{
-    return strcmp(*(const char *const *)left, *(const char *const *)right);
-}
+#include "base/text.h"
 
 apr_status_t zk_dir_list(const char *const **names, const char *dir, apr_pool_t *pool, zk_note_t *note)
 {
@@ -33,7 +29,7 @@ apr_status_t zk_dir_list(const char *const **names, const char *dir, apr_pool_t 
     }
     if (rv != APR_SUCCESS)
         apr_array_clear(list);
-    qsort(list->elts, (size_t)list->nelts, sizeof(const char *), compare_names);
+    qsort(list->elts, (size_t)list->nelts, sizeof(const char *), zk_text_compare_items);
     APR_ARRAY_PUSH(list, const char *) = NULL;
     *names = (const char *const *)(void *)list->elts;
     return rv == APR_SUCCESS ? rv : zk_note(note, rv, "cannot list directory '%s'", dir);

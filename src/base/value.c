@@ -8,6 +8,7 @@
 #include <float.h>
 #include <stdlib.h>
 #include <string.h>
+#include <apr_cstr.h>
 #include <apr_strings.h>
 
 #include "base/hex.h"
@@ -93,14 +94,7 @@ bool zk_value_parse_real(const char *text, double *value)
 
 bool zk_value_same_word(const char *a, const char *b)
 {
-    for (; *a != '\0' && *b != '\0'; a++, b++) {
-        char x = *a >= 'A' && *a <= 'Z' ? (char)(*a + ('a' - 'A')) : *a;
-        char y = *b >= 'A' && *b <= 'Z' ? (char)(*b + ('a' - 'A')) : *b;
-
-        if (x != y)
-            return false;
-    }
-    return *a == *b;
+    return apr_cstr_casecmp(a, b) == 0;
 }
 
 const char *zk_value_trim(const char *text, apr_pool_t *pool)

@@ -7,10 +7,10 @@
 
 #include <string.h>
 #include <apr_cstr.h>
-#include <apr_fnmatch.h>
 #include <apr_strings.h>
 
 #include "base/host.h"
+#include "base/text.h"
 #include "config/survey.h"
 #include "transport/family.h"
 
@@ -21,16 +21,6 @@ typedef struct java_property {
     /* NULL: never rejected.  Else true if VALUE would restrict ZooKeeper with CONFIG. */
     bool (*restricts)(const zk_config_t *config, const char *value);
 } java_property_t;
-
-static bool matches(const char *name, const char *patterns, apr_pool_t *pool)
-{
-    const apr_array_header_t *list = apr_cstr_split(patterns, " ", 0, pool);
-
-    for (int i = 0; i < list->nelts; i++)
-        if (apr_fnmatch(APR_ARRAY_IDX(list, i, const char *), name, 0) == APR_SUCCESS)
-            return true;
-    return false;
-}
 
 /* ---- when a property restricts the server ---- */
 
@@ -83,8 +73,9 @@ static bool file_restricts_tls(const zk_config_t *config, const char *value)
     for (int i = 0; i < entries->nelts; i++) {
         const zk_property_t *entry = &APR_ARRAY_IDX(entries, i, zk_property_t);
 
-        if (matches(entry->key, "jdk.tls.disabledAlgorithms jdk.certpath.disabledAlgorithms ocsp.enable include",
-                    config->pool) &&
+        if (zk_text_matches(entry->key,
+                            "jdk.tls.disabledAlgorithms jdk.certpath.disabledAlgorithms ocsp.enable include",
+                            0, config->pool) &&
             *entry->value != '\0' && !zk_value_same_word(entry->value, "false"))
             return true;
     }
@@ -157,7 +148,7 @@ static const java_property_t properties[] = {
 static const java_property_t *find(const char *name, apr_pool_t *pool)
 {
     for (size_t i = 0; zk_config_key_find(name) == NULL && i < sizeof(properties) / sizeof(properties[0]); i++)
-        if (matches(name, properties[i].patterns, pool))
+        if (zk_text_matches(name, properties[i].patterns, 0, pool))
             return &properties[i];
     return NULL;
 }

@@ -6,6 +6,7 @@
 #include <apr_strings.h>
 
 #include "base/log_settings.h"
+#include "base/text.h"
 #include "config/config_internal.h"
 
 /* docs/generate.py reads this list. */
@@ -13,17 +14,12 @@ static const char *const reloadable_keys[] = {"maxClientCnxns", "maxCnxns", "log
                                               "preferredLeaders", "memoryLimitInMb", "treeMemoryLimitInMb",
                                               "enforceQuota"};
 
-static bool has_prefix(const char *key, const char *prefix)
-{
-    return strncmp(key, prefix, strlen(prefix)) == 0;
-}
-
 bool zk_config_is_reloadable(const char *key)
 {
     for (size_t i = 0; i < sizeof(reloadable_keys) / sizeof(reloadable_keys[0]); i++)
         if (strcmp(key, reloadable_keys[i]) == 0)
             return true;
-    return has_prefix(key, "rateLimit.");
+    return zk_text_starts_with(key, "rateLimit.");
 }
 
 static const char *find_value(const zk_config_t *config, const char *key)
@@ -44,8 +40,8 @@ static bool differs(const zk_config_t *before, const zk_config_t *after, const c
 bool zk_config_is_rewritten(const char *key, bool is_kept)
 {
     return strcmp(key, "dynamicConfigFile") == 0 ||
-           (!is_kept && (zk_server_list_is_key(key) || has_prefix(key, "clientPort") ||
-                         has_prefix(key, "secureClientPort") || strcmp(key, "peerType") == 0));
+           (!is_kept && (zk_server_list_is_key(key) || zk_text_starts_with(key, "clientPort") ||
+                         zk_text_starts_with(key, "secureClientPort") || strcmp(key, "peerType") == 0));
 }
 
 static bool is_saved_by_server(const zk_config_t *before, const zk_config_t *after, const char *key)

@@ -21,6 +21,7 @@
 #include "base/file.h"
 #include "base/host.h"
 #include "base/pasted.h"
+#include "base/text.h"
 #include "config/java_options.h"
 #include "config/survey.h"
 
@@ -33,14 +34,9 @@ static const config_key_t families[] = {
 #include "config/config.def"
 };
 
-static bool begins_with(const char *text, const char *start)
-{
-    return strncmp(text, start, strlen(start)) == 0;
-}
-
 static const char *without_prefixes(const char *name)
 {
-    while (begins_with(name, ZK_CONFIG_PROPERTY_PREFIX) || begins_with(name, "-D"))
+    while (zk_text_starts_with(name, ZK_CONFIG_PROPERTY_PREFIX) || zk_text_starts_with(name, "-D"))
         name += *name == '-' ? 2 : strlen(ZK_CONFIG_PROPERTY_PREFIX);
     return name;
 }
@@ -63,7 +59,7 @@ static bool has_mark(const config_key_t *key, int marks)
 static const config_key_t *find_at_start(const char *text, const config_key_t *keys, size_t count)
 {
     for (size_t i = 0; i < count; i++)
-        if (has_mark(&keys[i], ZK_MARK_SECURITY) && begins_with(without_prefixes(text), keys[i].key))
+        if (has_mark(&keys[i], ZK_MARK_SECURITY) && zk_text_starts_with(without_prefixes(text), keys[i].key))
             return &keys[i];
     return NULL;
 }
@@ -105,9 +101,9 @@ static bool is_lost(const zk_config_t *config, const config_key_t *key, const ch
 /* True if the security setting KEY can restrict the access to this server. */
 static bool restricts(const zk_config_t *config, const config_key_t *key)
 {
-    if (begins_with(key->key, "admin."))
+    if (zk_text_starts_with(key->key, "admin."))
         return config->admin_enabled;
-    if (begins_with(key->key, "metricsProvider."))
+    if (zk_text_starts_with(key->key, "metricsProvider."))
         return zk_config_has_prometheus(config);
     if (strcmp(key->key, "secureClientPortAddress") == 0) /* the server list may open that port too */
         return config->secure_client_port >= 0 || config->ssl_key_store != NULL;
@@ -153,7 +149,7 @@ static const char *protecting_value(const config_key_t *key)
 {
     if (is_boolean(key))
         return has_mark(key, ZK_MARK_ON) ? "true" : "false";
-    return begins_with(key->key, "ssl.") ? "FILE" : "ADDRESS";
+    return zk_text_starts_with(key->key, "ssl.") ? "FILE" : "ADDRESS";
 }
 
 /* Check NAME=VALUE at PLACE.  RAW is the value as it is written. */
@@ -202,7 +198,7 @@ static apr_status_t check_switches(zk_config_t *config, const char *name, zk_not
         const config_place_t place = {.key = property->name};
 
         /* Start scripts often have variants of these that Java ignores too, such as preferIPv6Stack: only warn. */
-        if (begins_with(property->name, "java.net.") && find_pasted(property->value) == ZK_PASTED_NONE)
+        if (zk_text_starts_with(property->name, "java.net.") && find_pasted(property->value) == ZK_PASTED_NONE)
             continue;
         if (property->line == 0)
             rv = check_switch(config, property->name, property->value, property->value, &place, note);
@@ -321,9 +317,9 @@ static apr_status_t check_script_property(zk_config_t *config, const char *text,
                zk_config_property(config, name) == NULL;
     if (zk_config_text(config, name) != NULL || (!is_pasted && !is_javas && *end != '='))
         return APR_SUCCESS;
-    if (zk_config_key_find(name) == NULL && !is_pasted && !begins_with(name, "authProvider."))
+    if (zk_config_key_find(name) == NULL && !is_pasted && !zk_text_starts_with(name, "authProvider."))
         key = NULL;
-    if (zk_config_key_find(name) == NULL && key == NULL && !is_javas && !begins_with(name, "ssl."))
+    if (zk_config_key_find(name) == NULL && key == NULL && !is_javas && !zk_text_starts_with(name, "ssl."))
         return APR_SUCCESS;
     if (is_pasted && key != NULL)
         name = key->key; /* a password may be joined to WORD */

@@ -5,6 +5,7 @@
 
 #include "base/hex.h"
 #include "base/utf8.h"
+#include "base/value.h"
 
 /* ---- escapes ---- */
 
@@ -105,19 +106,6 @@ void zk_http_free_texts(zk_http_exchange_t *exchange)
 
 /* ---- finding ---- */
 
-/* Compare as the names of headers are, whatever the case. */
-static bool is_same_name(const char *a, const char *b)
-{
-    for (; *a != '\0' && *b != '\0'; a++, b++) {
-        char x = *a >= 'A' && *a <= 'Z' ? (char)(*a + 'a' - 'A') : *a;
-        char y = *b >= 'A' && *b <= 'Z' ? (char)(*b + 'a' - 'A') : *b;
-
-        if (x != y)
-            return false;
-    }
-    return *a == *b;
-}
-
 static bool is_same_key(const char *a, const char *b)
 {
     return strcmp(a, b) == 0;
@@ -150,7 +138,7 @@ const char *zk_http_last_header(const zk_http_exchange_t *exchange, const char *
     const char *last = NULL;
     const char *value;
 
-    for (size_t i = 0; (value = find(&exchange->fields, name, i, is_same_name)) != NULL; i++)
+    for (size_t i = 0; (value = find(&exchange->fields, name, i, zk_value_same_word)) != NULL; i++)
         last = value;
     return last;
 }
@@ -162,7 +150,7 @@ bool zk_http_check_headers(zk_http_exchange_t *exchange)
     const char *host = zk_http_header(exchange, "Host");
 
     for (size_t i = 0; i < sizeof(single) / sizeof(single[0]); i++) {
-        if (find(&exchange->fields, single[i], 1, is_same_name) == NULL)
+        if (find(&exchange->fields, single[i], 1, zk_value_same_word) == NULL)
             continue;
         zk_http_refuse(exchange, 400, "The request has more than one %s header", single[i]);
         return false;
@@ -171,7 +159,7 @@ bool zk_http_check_headers(zk_http_exchange_t *exchange)
         zk_http_refuse(exchange, 400, "The Host header is not a valid host and port");
     else if (coding != NULL && exchange->is_old)
         zk_http_refuse(exchange, 400, "HTTP/1.0 has no Transfer-Encoding");
-    else if (coding != NULL && !is_same_name(coding, "chunked"))
+    else if (coding != NULL && !zk_value_same_word(coding, "chunked"))
         zk_http_refuse(exchange, 501, "The only Transfer-Encoding that is served is chunked");
     else
         return true;
@@ -180,7 +168,7 @@ bool zk_http_check_headers(zk_http_exchange_t *exchange)
 
 const char *zk_http_header(const zk_http_exchange_t *exchange, const char *name)
 {
-    return find(&exchange->fields, name, 0, is_same_name);
+    return find(&exchange->fields, name, 0, zk_value_same_word);
 }
 
 zk_http_method_t zk_http_method(const zk_http_exchange_t *exchange)

@@ -16,6 +16,7 @@
 
 #include <paddock/recipes.h>
 
+#include "base/text.h"
 #include "wire/opcode.h"
 
 enum { READS_MAX = 64, ENTRY_OVERHEAD_BYTES = 80 /* in the map and the allocator */ };
@@ -194,7 +195,7 @@ static void send_request(paddock_cache_t *cache, cache_request_t request, cache_
     zhandle_t *zh = cache->zh;
     int rc;
 
-    *ticket = (cache_ticket_t){zh, cache->number, request == CACHE_WATCH ? zk_own_text(entry->path) : NULL};
+    *ticket = (cache_ticket_t){zh, cache->number, request == CACHE_WATCH ? zk_text_copy(entry->path) : NULL};
     if (request != CACHE_WATCH)
         cache->reads[(cache->first_read + cache->read_count++) % READS_MAX] = entry;
     zk_api_unlock(zh);
@@ -442,7 +443,7 @@ static void stop_watching(zhandle_t *zh, const char *path, void *number)
     zk_watchers_remove(zh, path, ZK_WATCHER_PERSISTENT_RECURSIVE, (zk_watcher_t){on_event, number});
     zk_api_unlock(zh);
     errand->errand = ZK_ERRAND_UNWATCH_CACHE;
-    errand->text = zk_own_text(path);
+    errand->text = zk_text_copy(path);
     (void)zk_api_submit(zh, errand, NULL, NULL);
 }
 
@@ -593,7 +594,7 @@ int paddock_cache_children(paddock_cache_t *cache, const char *path, struct Stri
         allocate_String_vector(children, count);
         for (const cache_entry_t *child = entry->first_child; child != NULL; child = child->next_sibling)
             if (child->is_read)
-                children->data[--count] = zk_own_text(strrchr(child->path, '/') + 1);
+                children->data[--count] = zk_text_copy(strrchr(child->path, '/') + 1);
     }
     zk_api_unlock(cache->zh);
     return rc;

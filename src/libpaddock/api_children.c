@@ -3,6 +3,7 @@
 
 #include <paddock/children.h>
 
+#include "base/text.h"
 #include "wire/opcode.h"
 
 static int build_page(zhandle_t *zh, const char *path, const char *after, int count_max, zk_watcher_t watcher,
@@ -16,7 +17,7 @@ static int build_page(zhandle_t *zh, const char *path, const char *after, int co
         return rc;
     zk_write_str(&(*made)->body, after != NULL ? zk_str(after) : ZK_STR_NULL);
     zk_write_int(&(*made)->body, count_max);
-    (*made)->text = after != NULL ? zk_own_text(after) : NULL;
+    (*made)->text = zk_text_copy(after);
     return ZOK;
 }
 

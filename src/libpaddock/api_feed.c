@@ -10,6 +10,7 @@
 
 #include <paddock/feed.h>
 
+#include "base/text.h"
 #include "client/feed.h"
 #include "client/path.h"
 #include "wire/codec.h"
@@ -184,7 +185,7 @@ paddock_feed_t *paddock_feed_open(zhandle_t *zh, const char *path, int64_t after
     }
     feed = zk_calloc(1, sizeof(*feed));
     feed->zh = zh;
-    feed->path = zk_own_text(path);
+    feed->path = zk_text_copy(path);
     zk_client_feed_init(&feed->consumer, &calls, feed);
     feed->consumer.zxid = feed->done = after_zxid;
     feed->arena = zk_arena_create();

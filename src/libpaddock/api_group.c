@@ -5,6 +5,8 @@
 
 #include <paddock/recipes.h>
 
+#include "base/text.h"
+
 static bool is_name(const char *name)
 {
     return name != NULL && name[0] != '\0' && strchr(name, '/') == NULL;
@@ -33,7 +35,7 @@ static int end_deadline(int rc)
 /* Create the lowest missing znode above PATH whose own parent exists. */
 static int create_a_parent(zhandle_t *zh, const char *path, const struct ACL_vector *acl)
 {
-    char *parent = zk_own_text(path);
+    char *parent = zk_text_copy(path);
     char *slash;
     int rc = ZNONODE;
 

@@ -10,6 +10,7 @@
 
 #include <paddock/recipes.h>
 
+#include "base/text.h"
 #include "client/lock.h"
 #include "client/path.h"
 #include "wire/contenders.h"
@@ -191,8 +192,8 @@ paddock_lock_t *paddock_lock_open(zhandle_t *zh, const char *path, paddock_lock_
     zk_api_lock(zh);
     lock->waiter = zk_api_take_waiter(zh);
     zk_api_unlock(zh);
-    lock->path = zk_own_text(path);
-    lock->name = zk_own_text(name != NULL ? name : "");
+    lock->path = zk_text_copy(path);
+    lock->name = zk_text_copy(name != NULL ? name : "");
     zk_own_acl(&lock->acl, acl);
     items = zk_calloc((size_t)acl->count, sizeof(*items));
     for (int32_t i = 0; i < acl->count; i++) {

@@ -10,6 +10,7 @@
 #include <zookeeper/zookeeper_log.h>
 
 #include "base/log.h"
+#include "base/text.h"
 #include "wire/opcode.h"
 
 enum { OUTSTANDING_MAX = 100000, RECHECK_MS_MIN = 1000 };
@@ -82,7 +83,7 @@ static bool make_client(zhandle_t *zh, const zk_api_target_t *target)
         zk_api_log(zh, ZOO_LOG_LEVEL_ERROR, "'%s' is no list of servers", target->host);
         return false;
     }
-    zh->chroot = zk_own_text(zk_client_chroot(zh->client));
+    zh->chroot = zk_text_copy(zk_client_chroot(zh->client));
     if (clientid != NULL && clientid->client_id != 0) {
         zk_client_resume(zh->client, clientid->client_id, clientid->passwd);
         zh->client_id = *clientid;
@@ -359,7 +360,7 @@ static int build_auth(zhandle_t *zh, const char *scheme, const char *cert, int c
         return rc;
     *made = zk_api_request_create(zh, ZK_OP_AUTH, ZK_REPLY_VOID);
     (*made)->errand = ZK_ERRAND_AUTH;
-    (*made)->text = zk_own_text(scheme);
+    (*made)->text = zk_text_copy(scheme);
     (*made)->body_is_null = zk_str_is_null(credential);
     zk_buffer_append(&(*made)->body, credential.data, zk_str_size(credential));
     return ZOK;

@@ -8,6 +8,7 @@
 
 #include <string.h>
 
+#include "base/text.h"
 #include "wire/codec.h"
 #include "wire/opcode.h"
 
@@ -28,7 +29,7 @@ static int build_add(zhandle_t *zh, const char *path, int32_t mode, zk_watcher_t
     zk_record_encode(&zk_record_add_watch_request, &record, &(*made)->body);
     zk_free(owned);
     (*made)->watch = mode == ZK_ADD_WATCH_RECURSIVE ? ZK_WATCH_RECURSIVE : ZK_WATCH_PERSISTENT;
-    (*made)->watch_path = zk_own_text(path);
+    (*made)->watch_path = zk_text_copy(path);
     (*made)->watcher = watcher;
     return ZOK;
 }
@@ -73,7 +74,7 @@ static int remove_here(zhandle_t *zh, const char *path, int32_t type, zk_watcher
     if (is_last) {
         errand = zk_api_request_create(zh, 0, ZK_REPLY_VOID);
         errand->errand = ZK_ERRAND_FORGET;
-        errand->watch_path = zk_own_text(path);
+        errand->watch_path = zk_text_copy(path);
         errand->watch_type = type;
         zk_api_submit(zh, errand, NULL, NULL);
     }
@@ -98,7 +99,7 @@ static int build_remove(zhandle_t *zh, const char *path, int32_t type, zk_watche
     record.type = type;
     zk_record_encode(&zk_record_remove_watches_request, &record, &(*made)->body);
     zk_free(owned);
-    (*made)->watch_path = zk_own_text(path);
+    (*made)->watch_path = zk_text_copy(path);
     (*made)->watch_type = type;
     (*made)->watcher = watcher;
     return ZOK;

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "base/text.h"
 #include "client/path.h"
 #include "wire/codec.h"
 #include "wire/opcode.h"
@@ -46,7 +47,7 @@ int zk_build_watched(zhandle_t *zh, int32_t opcode, zk_reply_kind_t kind, const 
     zk_free(owned);
     if (record.watch) {
         (*made)->watch = kind_of_watch;
-        (*made)->watch_path = zk_own_text(path);
+        (*made)->watch_path = zk_text_copy(path);
         (*made)->is_config = path == zk_api_config_path;
         (*made)->watcher = watcher;
     }

@@ -8,6 +8,7 @@
 
 #include <paddock/children.h>
 
+#include "base/text.h"
 #include "client/pages.h"
 #include "client/path.h"
 #include "wire/codec.h"
@@ -53,7 +54,7 @@ static bool is_valid_path(const char *path, int mode)
 
     if (zk_client_path_check(zk_str(path), is_sequential(mode), &note))
         return true;
-    ascii = zk_own_text(path);
+    ascii = zk_text_copy(path);
     for (char *at = ascii; *at != '\0'; at++)
         if ((uint8_t)*at >= 0x7f)
             *at = 'x';

@@ -10,6 +10,7 @@
 
 #include "base/compiler.h"
 #include "base/host.h"
+#include "base/text.h"
 #include "client/path.h"
 #include "wire/code.h"
 #include "wire/opcode.h"
@@ -532,8 +533,7 @@ static zk_api_request_t *make_event(zhandle_t *zh, int32_t type, int32_t state, 
     event->event_type = type;
     event->event_state = state;
     event->event_zxid = zxid;
-    event->text = zk_malloc(strlen(path) + 1);
-    memcpy(event->text, path, strlen(path) + 1);
+    event->text = zk_text_copy(path);
     return event;
 }
 

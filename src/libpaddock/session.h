@@ -410,7 +410,6 @@ struct String_vector zk_copy_strings(const zk_str_vector_t *from, const char *ch
                                      zk_arena_t *arena);
 
 /* Copies from malloc, which the caller of a synchronous call frees. */
-char *zk_own_text(const char *text);
 char *zk_own_child_path(const char *parent, const char *name);
 void zk_own_strings(struct String_vector *to, const struct String_vector *from);
 void zk_own_acl(struct ACL_vector *to, const struct ACL_vector *from);

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/text.h"
 #include "client/path.h"
 
 void deallocate_String(char **text)
@@ -164,19 +165,6 @@ struct String_vector zk_copy_strings(const zk_str_vector_t *from, const char *ch
     return made;
 }
 
-char *zk_own_text(const char *text)
-{
-    size_t size;
-    char *copy;
-
-    if (text == NULL)
-        return NULL;
-    size = strlen(text) + 1;
-    copy = zk_malloc(size);
-    memcpy(copy, text, size);
-    return copy;
-}
-
 char *zk_own_child_path(const char *parent, const char *name)
 {
     size_t size = strlen(parent) + strlen(name) + 2;
@@ -192,7 +180,7 @@ void zk_own_strings(struct String_vector *to, const struct String_vector *from)
 
     allocate_String_vector(to, from->count);
     for (i = 0; i < from->count; i++)
-        to->data[i] = zk_own_text(from->data[i]);
+        to->data[i] = zk_text_copy(from->data[i]);
 }
 
 void zk_own_acl(struct ACL_vector *to, const struct ACL_vector *from)
@@ -202,8 +190,8 @@ void zk_own_acl(struct ACL_vector *to, const struct ACL_vector *from)
     allocate_ACL_vector(to, from->count);
     for (i = 0; i < from->count; i++) {
         to->data[i].perms = from->data[i].perms;
-        to->data[i].id.scheme = zk_own_text(from->data[i].id.scheme);
-        to->data[i].id.id = zk_own_text(from->data[i].id.id);
+        to->data[i].id.scheme = zk_text_copy(from->data[i].id.scheme);
+        to->data[i].id.id = zk_text_copy(from->data[i].id.id);
     }
 }
 
@@ -213,7 +201,7 @@ void zk_own_infos(struct ClientInfo_vector *to, const struct ClientInfo_vector *
 
     allocate_ClientInfo_vector(to, from->count);
     for (i = 0; i < from->count; i++) {
-        to->data[i].auth_scheme = zk_own_text(from->data[i].auth_scheme);
-        to->data[i].user = zk_own_text(from->data[i].user);
+        to->data[i].auth_scheme = zk_text_copy(from->data[i].auth_scheme);
+        to->data[i].user = zk_text_copy(from->data[i].user);
     }
 }

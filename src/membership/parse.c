@@ -10,6 +10,7 @@
 #include <apr_strings.h>
 
 #include "base/hex.h"
+#include "base/text.h"
 #include "base/value.h"
 
 /* The most lines in the text of a list. */
@@ -34,14 +35,10 @@ typedef struct list_reader {
     zk_note_t *note;
 } list_reader_t;
 
-static bool starts_with(const char *text, const char *start)
-{
-    return strncmp(text, start, strlen(start)) == 0;
-}
-
 bool zk_server_list_is_key(const char *key)
 {
-    return starts_with(key, "server.") || starts_with(key, "group") || starts_with(key, "weight");
+    return zk_text_starts_with(key, "server.") || zk_text_starts_with(key, "group") ||
+           zk_text_starts_with(key, "weight");
 }
 
 /* ---- the keys ---- */
@@ -154,14 +151,14 @@ static apr_status_t read_line(list_reader_t *reader)
 {
     const char *key = reader->line->key;
 
-    if (starts_with(key, "server."))
+    if (zk_text_starts_with(key, "server."))
         return read_server(reader);
     if (strcmp(key, "version") == 0)
         return read_version(reader);
     if (!zk_server_list_is_key(key))
         return zk_note(reader->note, ZK_E_CONFIG, "Unrecognised parameter: %s", key);
     reader->is_hierarchical = true;
-    return starts_with(key, "group") ? read_group(reader) : read_weight(reader);
+    return zk_text_starts_with(key, "group") ? read_group(reader) : read_weight(reader);
 }
 
 /* ---- the list ---- */

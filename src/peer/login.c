@@ -16,6 +16,7 @@
 
 #include "base/log.h"
 #include "base/plat.h"
+#include "base/text.h"
 
 #define MAGIC UINT64_C(0x5f2435013501edcc)
 
@@ -187,8 +188,7 @@ static zk_peer_login_state_t answer_client(zk_peer_link_t *link)
     send_packet(link, name != NULL ? SUCCESS : GOES_ON, login->token_null ? NULL : &login->token);
     if (name == NULL)
         return ZK_PEER_LOGIN_UNDER_WAY;
-    link->principal = zk_malloc(strlen(name) + 1);
-    memcpy(link->principal, name, strlen(name) + 1);
+    link->principal = zk_text_copy(name);
     return ZK_PEER_LOGIN_OVER;
 }
 

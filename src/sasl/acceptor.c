@@ -11,6 +11,7 @@
 
 #include "base/file.h"
 #include "base/plat.h"
+#include "base/text.h"
 #include "sasl/mechanism.h"
 
 static const zk_sasl_mechanism_t *const mechanisms[] = {
@@ -205,21 +206,11 @@ apr_status_t zk_sasl_accept_step(zk_sasl_accept_t *login, zk_str_t received, zk_
     return rv;
 }
 
-static char *copy_text(zk_str_t text)
-{
-    char *copy = zk_malloc(zk_str_size(text) + 1);
-
-    if (zk_str_size(text) > 0)
-        memcpy(copy, text.data, zk_str_size(text));
-    copy[zk_str_size(text)] = '\0';
-    return copy;
-}
-
 void zk_sasl_accept_prove(zk_sasl_accept_t *login, zk_str_t name, zk_str_t wanted)
 {
     ZK_ASSERT(!login->is_over && login->name == NULL && zk_str_size(name) > 0);
-    login->name = copy_text(name);
-    login->wanted = copy_text(wanted);
+    login->name = zk_text_copy_n(name.data, zk_str_size(name));
+    login->wanted = zk_text_copy_n(wanted.data, zk_str_size(wanted));
     login->is_over = true;
 }
 

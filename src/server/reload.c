@@ -8,6 +8,7 @@
 #include <apr_strings.h>
 
 #include "base/log_settings.h"
+#include "base/text.h"
 #include "config/reload.h"
 
 static void discard(const zk_config_t *config)
@@ -62,7 +63,7 @@ static char *report_changes(const zk_server_t *server, const zk_config_t *previo
         text = apr_pstrcat(pool, text, "; changed certificate and JAAS files are read too", NULL);
     zk_info("Reload: %s is in order; applied changes: %s", fresh->file, text);
     text = apr_pstrcat(pool, "applied changes: ", text, "\n", warnings, NULL);
-    return memcpy(zk_malloc(strlen(text) + 1), text, strlen(text) + 1);
+    return zk_text_copy(text);
 }
 
 void zk_server_apply_reload(zk_server_t *server)

@@ -16,6 +16,7 @@
 #include <openssl/x509v3.h>
 
 #include "base/plat.h"
+#include "base/text.h"
 #include "tls/fetch.h"
 
 enum { URL_BYTES_MAX = 1000, IDLE_MS = 60000 };
@@ -257,8 +258,7 @@ static published_entry_t *add(zk_tls_published_t *published, const char *url)
         published->entries = zk_realloc(published->entries,
                                         (size_t)published->capacity * sizeof(*published->entries));
     }
-    entry->url = zk_malloc(strlen(url) + 1);
-    memcpy(entry->url, url, strlen(url) + 1);
+    entry->url = zk_text_copy(url);
     published->entries[published->count++] = entry;
     apr_thread_cond_signal(published->work);
     return entry;

@@ -10,6 +10,8 @@
 
 #include <string.h>
 
+#include "base/text.h"
+
 enum { READS_PER_TURN = 4 }; /* while a layer holds more */
 
 #define BROKEN (APR_POLLERR | APR_POLLHUP | APR_POLLNVAL)
@@ -81,7 +83,7 @@ static void keep_failure(zk_relayed_t *conn)
     const char *why = conn->own.stream.is_open ? zk_stream_failure(&conn->own.stream) : NULL;
 
     if (why != NULL && conn->failure == NULL)
-        conn->failure = memcpy(zk_malloc(strlen(why) + 1), why, strlen(why) + 1);
+        conn->failure = zk_text_copy(why);
 }
 
 static void break_output(zk_relayed_t *conn, apr_status_t rv)

@@ -8,6 +8,7 @@
 #include "base/file.h"
 #include "base/file_in_use.h"
 #include "base/plat.h"
+#include "base/text.h"
 #include "zkcli/backup/backup_name.h"
 
 apr_status_t zk_backup_location_parse(zk_backup_location_t *location, const char *text, const char *rclone_config,
@@ -77,11 +78,6 @@ static apr_status_t add_lines(void *baton, zk_str_t bytes, zk_note_t *note)
     return APR_SUCCESS;
 }
 
-static int compare_names(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
-
 /* Pass the lines of `rclone lsf` for PATH, in the format of OPTION, to LINES. */
 static apr_status_t list_remote(const zk_backup_location_t *location, const char *path, const char *option,
                                 name_lines_t *lines, zk_note_t *note)
@@ -111,7 +107,7 @@ apr_status_t zk_backup_location_list(apr_array_header_t **names, const zk_backup
         return rv;
     }
     rv = list_remote(location, directory_of(location), NULL, &lines, note);
-    qsort((*names)->elts, (size_t)(*names)->nelts, sizeof(const char *), compare_names);
+    qsort((*names)->elts, (size_t)(*names)->nelts, sizeof(const char *), zk_text_compare_items);
     return rv;
 }
 
@@ -136,7 +132,7 @@ apr_status_t zk_backup_location_list_sizes(apr_array_header_t **files, const zk_
     *files = lines.list;
     if (location->is_remote) {
         rv = list_remote(location, directory_of(location), "--format=sp", &lines, note);
-        qsort((*files)->elts, (size_t)(*files)->nelts, sizeof(zk_backup_entry_t), compare_names);
+        qsort((*files)->elts, (size_t)(*files)->nelts, sizeof(zk_backup_entry_t), zk_text_compare_items);
         return rv;
     }
     rv = zk_backup_location_list(&names, location, note);
@@ -175,7 +171,7 @@ bool zk_backup_location_is_file(const zk_backup_location_t *location)
 
 bool zk_backup_names_contain(const apr_array_header_t *names, const char *name)
 {
-    return bsearch(&name, names->elts, (size_t)names->nelts, sizeof(name), compare_names) != NULL;
+    return bsearch(&name, names->elts, (size_t)names->nelts, sizeof(name), zk_text_compare_items) != NULL;
 }
 
 /* ---- files ---- */

@@ -10,6 +10,7 @@
 #include <apr_strings.h>
 #include <apr_tables.h>
 
+#include "base/text.h"
 #include "base/value.h"
 #include "client/path.h"
 #include "client/requests.h"
@@ -28,17 +29,12 @@ static bool has_children(zk_shell_t *shell, const char *path)
            stat.num_children > 0;
 }
 
-static int compare_texts(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
-
 static void finish_choices(zk_edit_choices_t *choices, apr_array_header_t *found)
 {
     choices->count = found->nelts;
     choices->items = (const char **)(void *)found->elts;
     if (choices->count > 1)
-        qsort(found->elts, (size_t)found->nelts, sizeof(char *), compare_texts);
+        qsort(found->elts, (size_t)found->nelts, sizeof(char *), zk_text_compare_items);
 }
 
 /* PATH as a user would type it, without the closing quote: in quotes if it has a blank or if the

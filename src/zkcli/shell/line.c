@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/status.h"
+#include "base/text.h"
 #include "base/utf8.h"
 
 /* ---- characters ---- */
@@ -103,15 +104,6 @@ static bool is_gap(char c)
 
 /* ---- text ---- */
 
-static char *copy_text(const char *text, size_t size)
-{
-    char *copy = zk_malloc(size + 1);
-
-    memcpy(copy, text, size);
-    copy[size] = '\0';
-    return copy;
-}
-
 static void reserve(zk_line_t *line, size_t size)
 {
     size_t capacity = line->capacity;
@@ -150,7 +142,7 @@ static bool cut(zk_line_t *line, size_t start, size_t end)
     if (start == end)
         return false;
     zk_free(line->cut);
-    line->cut = copy_text(line->text + start, end - start);
+    line->cut = zk_text_copy_n(line->text + start, end - start);
     return erase(line, start, end);
 }
 
@@ -314,7 +306,7 @@ void zk_line_remember(zk_line_t *line, const char *text)
         return;
     slot = slot_of(line, line->count);
     zk_free(*slot);
-    *slot = copy_text(text, strlen(text));
+    *slot = zk_text_copy(text);
     line->count++;
     if (line->count == 2 * ZK_LINE_RECALLED_MAX)
         line->count = ZK_LINE_RECALLED_MAX; /* the same slots; never overflows */
@@ -325,7 +317,7 @@ static void show(zk_line_t *line, int back)
 {
     if (line->back == 0) {
         zk_free(line->typed);
-        line->typed = copy_text(line->text, line->size);
+        line->typed = zk_text_copy_n(line->text, line->size);
     }
     line->back = back;
     set_text(line, back == 0 ? line->typed : *slot_of(line, line->count - back));

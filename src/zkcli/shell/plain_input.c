@@ -14,6 +14,7 @@
 #include "base/pasted.h"
 #include "base/plat.h"
 #include "base/queue.h"
+#include "base/text.h"
 #include "base/utf8.h"
 
 enum {
@@ -55,9 +56,7 @@ static void put_line(reader_t *reader, const char *line, size_t length)
         zk_queue_put_wait(reader->lines, length > LINE_BYTES_MAX - 2 ? too_long : with_nul);
         return;
     }
-    copy = zk_malloc(length + 1);
-    memcpy(copy, line, length);
-    copy[length] = '\0';
+    copy = zk_text_copy_n(line, length);
     if (zk_queue_put_wait(reader->lines, copy) != APR_SUCCESS)
         zk_free(copy);
 }

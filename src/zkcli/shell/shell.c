@@ -9,6 +9,7 @@
 #include <apr_strings.h>
 
 #include "base/plat.h"
+#include "base/text.h"
 #include "cli/help.h"
 #include "wire/maintenance.h"
 #include "zkcli/commands.h"
@@ -269,11 +270,9 @@ const char *zk_shell_history(const zk_shell_t *shell, int number)
 void zk_shell_remember(zk_shell_t *shell, const char *line)
 {
     char **slot = &shell->history[shell->count % ZK_CLI_HISTORY_LINES];
-    size_t size = strlen(line) + 1;
 
     zk_free(*slot);
-    *slot = zk_malloc(size);
-    memcpy(*slot, line, size);
+    *slot = zk_text_copy(line);
 }
 
 void zk_shell_end_line(zk_shell_t *shell, int exit_code)

@@ -11,7 +11,6 @@
 #include <apr_cstr.h>
 #include <apr_env.h>
 #include <apr_file_info.h>
-#include <apr_fnmatch.h>
 #include <apr_lib.h>
 #include <apr_strings.h>
 
@@ -20,6 +19,7 @@
 #include "base/plat.h"
 #include "base/plat_launcher.h"
 #include "base/plat_replace.h"
+#include "base/text.h"
 #include "config/java_options.h"
 #include "server/server.h"
 #include "zkserver/files.h"
@@ -63,16 +63,6 @@ static int fail(const java_command_t *command, int code, const char *message)
 
 /* ---- the command line ---- */
 
-static bool matches(const char *word, const char *patterns, apr_pool_t *pool)
-{
-    const apr_array_header_t *list = apr_cstr_split(patterns, " ", 0, pool);
-
-    for (int i = 0; i < list->nelts; i++)
-        if (apr_fnmatch(APR_ARRAY_IDX(list, i, const char *), word, 0) == APR_SUCCESS)
-            return true;
-    return false;
-}
-
 static void take_word(java_command_t *command, const char *word)
 {
     if (command->main_class != NULL) {
@@ -83,8 +73,8 @@ static void take_word(java_command_t *command, const char *word)
         command->main_class = word;
     } else {
         APR_ARRAY_PUSH(command->options, const char *) = word;
-        command->expects_value = matches(word, options_with_value, command->pool);
-        command->has_no_class |= matches(word, options_without_class, command->pool);
+        command->expects_value = zk_text_matches(word, options_with_value, 0, command->pool);
+        command->has_no_class |= zk_text_matches(word, options_without_class, 0, command->pool);
     }
 }
 

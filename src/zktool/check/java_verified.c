@@ -9,6 +9,8 @@
 #include <apr_fnmatch.h>
 #include <apr_strings.h>
 
+#include "base/text.h"
+
 /* Numbers, booleans, paths and names, which pass with any value. */
 static const char *const any_value[] = {
     "tickTime dataDir dataLogDir clientPort clientPortAddress secureClientPort secureClientPortAddress",
@@ -112,17 +114,6 @@ static const struct {
      "TLS_ECDHE_RSA_WITH_AES_256_CBC_SHA"},
 };
 
-/* Whether TEXT matches one of the space-separated PATTERNS, with the FLAGS of apr_fnmatch. */
-static bool matches(const char *text, const char *patterns, int flags, apr_pool_t *pool)
-{
-    const apr_array_header_t *list = apr_cstr_split(patterns, " ", 0, pool);
-
-    for (int i = 0; i < list->nelts; i++)
-        if (apr_fnmatch(APR_ARRAY_IDX(list, i, const char *), text, flags) == APR_SUCCESS)
-            return true;
-    return false;
-}
-
 /* Java does not trim the items of a list. */
 static bool is_choice(const char *value, const char *values, value_syntax_t syntax, apr_pool_t *pool)
 {
@@ -131,7 +122,7 @@ static bool is_choice(const char *value, const char *values, value_syntax_t synt
     do {
         size_t length = strcspn(value, syntax == SYNTAX_LIST ? "," : "");
 
-        if (!matches(apr_pstrmemdup(pool, value, length), values, flags, pool))
+        if (!zk_text_matches(apr_pstrmemdup(pool, value, length), values, flags, pool))
             return false;
         value += length;
     } while (*value++ != '\0');
@@ -141,10 +132,10 @@ static bool is_choice(const char *value, const char *values, value_syntax_t synt
 const char *zk_java_unverified(const char *key, const char *value, apr_pool_t *pool)
 {
     for (size_t i = 0; i < sizeof(any_value) / sizeof(any_value[0]); i++)
-        if (matches(key, any_value[i], 0, pool))
+        if (zk_text_matches(key, any_value[i], 0, pool))
             return NULL;
     for (size_t i = 0; i < sizeof(choices) / sizeof(choices[0]); i++) {
-        if (!matches(key, choices[i].keys, 0, pool))
+        if (!zk_text_matches(key, choices[i].keys, 0, pool))
             continue;
         if (is_choice(value, choices[i].values, choices[i].syntax, pool))
             return NULL;
