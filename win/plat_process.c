@@ -8,7 +8,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include <apr_env.h>
 #include <apr_strings.h>
 
 #include "base/status.h"
@@ -152,11 +151,9 @@ const char *plat_process_program(int64_t pid, apr_pool_t *pool)
 
 const char *plat_state_dir(const char *name, apr_pool_t *pool)
 {
-    char *base = NULL;
+    const char *base = plat_environment("LOCALAPPDATA", pool);
 
-    if (apr_env_get(&base, "LOCALAPPDATA", pool) != APR_SUCCESS || base == NULL || base[0] == '\0')
-        return NULL;
-    return apr_pstrcat(pool, base, "/", name, NULL);
+    return base != NULL ? apr_pstrcat(pool, base, "/", name, NULL) : NULL;
 }
 
 const int64_t *plat_process_list(apr_pool_t *pool)

@@ -10,9 +10,10 @@
 
 #include <string.h>
 
-#include <apr_env.h>
 #include <apr_file_info.h>
 #include <apr_strings.h>
+
+#include "base/plat.h"
 
 #define CHANGES (FILE_ALL_ACCESS & ~PLAT_ACL_READ)
 #define MOVES (DELETE | WRITE_DAC | WRITE_OWNER)
@@ -24,11 +25,9 @@ bool plat_rights_are_ours(void)
 
 const char *plat_rights_service_folder(apr_pool_t *pool)
 {
-    char *base = NULL;
+    const char *base = plat_environment("ProgramData", pool);
 
-    if (apr_env_get(&base, "ProgramData", pool) != APR_SUCCESS || base == NULL || base[0] == '\0')
-        return NULL;
-    return apr_pstrcat(pool, base, "\\Paddock", NULL);
+    return base != NULL ? apr_pstrcat(pool, base, "\\Paddock", NULL) : NULL;
 }
 
 const char *plat_rights_system_folder(apr_pool_t *pool)

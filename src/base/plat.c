@@ -10,6 +10,8 @@
 #include <string.h>
 
 #include <apr_cstr.h>
+#include <apr_env.h>
+#include <apr_strings.h>
 #include <apr_time.h>
 
 #include "base/plat_service.h"
@@ -23,6 +25,13 @@ int64_t plat_monotonic_ms(void)
 int64_t plat_wall_ms(void)
 {
     return (int64_t)(apr_time_now() / 1000);
+}
+
+const char *plat_environment(const char *name, apr_pool_t *pool)
+{
+    char *value = NULL;
+
+    return apr_env_get(&value, name, pool) == APR_SUCCESS && *value != '\0' ? apr_pstrdup(pool, value) : NULL;
 }
 
 /* A signal handler gets no argument of ours, so these are static.  The baton is set before the

@@ -251,6 +251,9 @@ int plat_cpu_count(void);
 
 /* --- environment --------------------------------------------------------------------------- */
 
+/* The environment variable NAME, in POOL; NULL if it is missing or empty. */
+const char *plat_environment(const char *name, apr_pool_t *pool);
+
 /* The directory for the state of programs of the current user: $XDG_STATE_HOME or ~/.local/state,
  * %LOCALAPPDATA% on Windows, with "/NAME" added.  Not created here.  NULL when the user has no
  * home. */

@@ -13,11 +13,11 @@
 #include "config/config_internal.h"
 
 #include <string.h>
-#include <apr_env.h>
 #include <apr_strings.h>
 
 #include "auth/rate_rule.h"
 #include "base/decode.h"
+#include "base/plat.h"
 #include "config/entries.h"
 #include "config/java_options.h"
 
@@ -117,10 +117,7 @@ void zk_config_define_flags(zk_config_t *config, const char *flags)
 /* Apply the variables that ZooKeeper's scripts turn into properties. */
 static void define_script_variables(zk_config_t *config)
 {
-    char *value = NULL;
-
-    if (apr_env_get(&value, "ZOO_DATADIR_AUTOCREATE_DISABLE", config->pool) == APR_SUCCESS &&
-        *value != '\0')
+    if (plat_environment("ZOO_DATADIR_AUTOCREATE_DISABLE", config->pool) != NULL)
         zk_config_define(config, "zookeeper.datadir.autocreate", "false");
     zk_config_define_log_variables(config);
 }

@@ -7,27 +7,20 @@
 #include "config/config_internal.h"
 
 #include <string.h>
-#include <apr_env.h>
 #include <apr_strings.h>
 
 #include "base/log_settings.h"
+#include "base/plat.h"
 
 #define ROOT_LOGGER "root.logger (or ZOO_LOG4J_PROP)"
 
-static const char *variable(const char *name, apr_pool_t *pool)
-{
-    char *value = NULL;
-
-    return apr_env_get(&value, name, pool) == APR_SUCCESS && *value != '\0' ? apr_pstrdup(pool, value) : NULL;
-}
-
 void zk_config_define_log_variables(zk_config_t *config)
 {
-    const char *root = variable("ZOO_LOG4J_PROP", config->pool);
+    const char *root = plat_environment("ZOO_LOG4J_PROP", config->pool);
 
     if (root != NULL)
         zk_config_define(config, ZK_CONFIG_PROPERTY_PREFIX "root.logger", root);
-    config->log_level_variable = variable("ZOO_LOG_LEVEL", config->pool);
+    config->log_level_variable = plat_environment("ZOO_LOG_LEVEL", config->pool);
 }
 
 /* TEXT without the blanks and quotes that a file of variables may have left around it. */

@@ -21,6 +21,7 @@
 #include "base/file.h"
 #include "base/host.h"
 #include "base/pasted.h"
+#include "base/plat.h"
 #include "base/text.h"
 #include "config/java_options.h"
 #include "config/survey.h"
@@ -277,18 +278,10 @@ static apr_status_t check_names(zk_config_t *config, const char *name, zk_note_t
 
 /* ---- files for the scripts ---- */
 
-/* The error that zkEnv.sh has passed in VARIABLE; NULL if there is none. */
-static const char *script_error(const char *variable, apr_pool_t *pool)
-{
-    char *value = NULL;
-
-    return apr_env_get(&value, variable, pool) == APR_SUCCESS && *value != '\0' ? value : NULL;
-}
-
 /* Reject the security setting KEY at PLACE in a script.  A failed line may have changed a later condition. */
 static apr_status_t refuse_script_line(const config_place_t *place, const char *key, apr_pool_t *pool, zk_note_t *note)
 {
-    const char *failure = script_error("ZOO_ENV_FAILED", pool);
+    const char *failure = plat_environment("ZOO_ENV_FAILED", pool);
 
     if (failure != NULL)
         return zk_note(note, ZK_E_CONFIG,
@@ -304,7 +297,7 @@ static apr_status_t refuse_script_line(const config_place_t *place, const char *
 static apr_status_t check_script_property(zk_config_t *config, const char *text, bool is_pasted, config_place_t place,
                                           bool may_refuse, zk_note_t *note)
 {
-    const char *failure = script_error("ZOO_ENV_FAILED", config->pool);
+    const char *failure = plat_environment("ZOO_ENV_FAILED", config->pool);
     const char *end = text + strspn(text, ZK_KEYWORD_LETTERS), *value = end + (*end == '='), *name, *advice;
     const config_key_t *key;
     char word[ZK_KEYWORD_BYTES];
@@ -420,7 +413,7 @@ apr_status_t zk_config_check_scripts(zk_config_t *config, zk_note_t *note)
         const char *path = apr_pstrcat(config->pool, dir, names[i], NULL);
 
         /* No script of ours reads Debian's `environment`. */
-        if (strcmp(names[i], "environment") == 0 || script_error("ZOO_ENV_FAILED", config->pool) != NULL)
+        if (strcmp(names[i], "environment") == 0 || plat_environment("ZOO_ENV_FAILED", config->pool) != NULL)
             rv = check_script(config, path, !is_launched, note);
         else if (!has_read || !was_read(path, folder, config->pool))
             rv = check_script(config, path, !by_script && !is_launched, note);
@@ -430,7 +423,7 @@ apr_status_t zk_config_check_scripts(zk_config_t *config, zk_note_t *note)
 
 apr_status_t zk_config_check_applied(zk_config_t *config, const char *name, zk_note_t *note)
 {
-    const char *broken = script_error("ZOO_ENV_BROKEN", config->pool);
+    const char *broken = plat_environment("ZOO_ENV_BROKEN", config->pool);
     apr_status_t rv;
 
     if (broken != NULL)

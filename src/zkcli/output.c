@@ -5,7 +5,6 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
-#include <apr_env.h>
 
 #include "base/plat.h"
 #include "base/plat_terminal.h"
@@ -99,12 +98,11 @@ void zk_shell_repaint(zk_shell_t *shell)
 void zk_cli_output_init(zk_shell_t *shell, bool no_colour)
 {
     zk_cli_output_t *output = &shell->output;
-    char *text;
 
     plat_output_keep_bytes();
     output->out_is_terminal = plat_is_terminal(stdout);
     output->err_is_terminal = plat_is_terminal(stderr);
-    if (apr_env_get(&text, "NO_COLOR", shell->pool) == APR_SUCCESS && text[0] != '\0')
+    if (plat_environment("NO_COLOR", shell->pool) != NULL)
         no_colour = true;
     output->has_colour = !no_colour && plat_output_takes_escapes(false);
 }

@@ -15,7 +15,6 @@
 
 #include <stdio.h>
 #include <string.h>
-#include <apr_env.h>
 #include <apr_file_info.h>
 #include <apr_file_io.h>
 #include <apr_network_io.h>
@@ -35,15 +34,6 @@
 #include "zkserver/control/pid_file.h"
 
 #define PID_FILE_NAME "zookeeper_server.pid"
-
-const char *zk_instance_environment(const char *name, apr_pool_t *pool)
-{
-    char *value = NULL;
-
-    if (apr_env_get(&value, name, pool) != APR_SUCCESS || value == NULL || *value == '\0')
-        return NULL;
-    return value;
-}
 
 /* ---- directories ---- */
 
@@ -73,7 +63,7 @@ static const char *parent_of(const char *path, apr_pool_t *pool)
 /* The directory of the programs. */
 static const char *program_dir(apr_pool_t *pool)
 {
-    const char *dir = zk_instance_environment("ZOOBINDIR", pool);
+    const char *dir = plat_environment("ZOOBINDIR", pool);
     const char *program;
 
     if (dir != NULL)
@@ -96,7 +86,7 @@ static const char *package_config_dir(apr_pool_t *pool)
 
 static const char *find_config_dir(const char *given, apr_pool_t *pool)
 {
-    const char *dir = given != NULL ? given : zk_instance_environment("ZOOCFGDIR", pool);
+    const char *dir = given != NULL ? given : plat_environment("ZOOCFGDIR", pool);
     const char *home = join(program_dir(pool), "..", pool);
 
     if (dir == NULL)
@@ -109,7 +99,7 @@ static const char *find_config_dir(const char *given, apr_pool_t *pool)
 
 static const char *find_log_dir(apr_pool_t *pool)
 {
-    const char *dir = zk_instance_environment("ZOO_LOG_DIR", pool);
+    const char *dir = plat_environment("ZOO_LOG_DIR", pool);
 
     if (dir != NULL)
         return dir;
@@ -120,7 +110,7 @@ static const char *find_log_dir(apr_pool_t *pool)
 
 static const char *user_name(apr_pool_t *pool)
 {
-    const char *user = zk_instance_environment("USER", pool);
+    const char *user = plat_environment("USER", pool);
     char *name = NULL;
     apr_uid_t uid;
     apr_gid_t gid;
@@ -135,7 +125,7 @@ static const char *user_name(apr_pool_t *pool)
 
 static const char *find_output_file(const char *log_dir, apr_pool_t *pool)
 {
-    const char *name = zk_instance_environment("ZOO_LOG_FILE", pool);
+    const char *name = plat_environment("ZOO_LOG_FILE", pool);
     char host[APRMAXHOSTLEN + 1] = "";
 
     if (name == NULL) {
@@ -150,7 +140,7 @@ static const char *find_output_file(const char *log_dir, apr_pool_t *pool)
 
 const char *zk_instance_audit_file(const char *name, const char *log_file, apr_pool_t *pool)
 {
-    const char *dir = zk_instance_environment("ZOO_LOG_DIR", pool);
+    const char *dir = plat_environment("ZOO_LOG_DIR", pool);
 
     if (strcmp(name, ZK_CONFIG_STDOUT) == 0)
         return name;
@@ -163,7 +153,7 @@ const char *zk_instance_audit_file(const char *name, const char *log_file, apr_p
 
 const char *zk_instance_config_file(const char *config_dir, const char *config, apr_pool_t *pool)
 {
-    const char *name = config != NULL ? config : zk_instance_environment("ZOOCFG", pool);
+    const char *name = config != NULL ? config : plat_environment("ZOOCFG", pool);
 
     if (name != NULL && config == NULL && config_dir != NULL && has_directory(name))
         name = NULL; /* a directory given later overrides it */
@@ -204,7 +194,7 @@ zk_instance_t *zk_instance_at(const char *file, apr_pool_t *pool)
     (void)zk_config_survey(&instance->survey, file, pool, &instance->unreadable);
     instance->data_dir = instance->survey.config->data_dir;
     instance->data_log_dir = instance->survey.config->data_log_dir;
-    instance->pid_file = zk_instance_environment("ZOOPIDFILE", pool);
+    instance->pid_file = plat_environment("ZOOPIDFILE", pool);
     if (instance->pid_file == NULL)
         instance->pid_file = zk_instance_value(instance, "pidFile");
     if (instance->pid_file == NULL && instance->data_dir != NULL)
@@ -223,10 +213,10 @@ const char *zk_instance_default_file(apr_pool_t *pool)
     const char *other;
     bool is_meant;
 
-    if (zk_instance_environment("ZOOCFG", pool) != NULL || zk_file_exists(file, pool))
+    if (plat_environment("ZOOCFG", pool) != NULL || zk_file_exists(file, pool))
         return file;
     other = zk_config_beside(file, &is_meant, pool);
-    if (other != NULL && zk_instance_environment("ZOOCFGDIR", pool) != NULL)
+    if (other != NULL && plat_environment("ZOOCFGDIR", pool) != NULL)
         return file;
     return is_meant ? file : NULL;
 }
@@ -236,8 +226,8 @@ const char *zk_instance_default_file(apr_pool_t *pool)
  * So only if the server was used before, and no misnamed file explains the missing zoo.cfg. */
 static bool script_may_go_without(const char *dir, apr_pool_t *pool)
 {
-    const char *named = zk_instance_environment("ZOOCFG", pool);
-    const char *folder = zk_instance_environment("ZOOCFGDIR", pool);
+    const char *named = plat_environment("ZOOCFG", pool);
+    const char *folder = plat_environment("ZOOCFGDIR", pool);
     const char *usual = zk_instance_config_file(NULL, NULL, pool);
     bool is_meant;
 
@@ -253,7 +243,7 @@ apr_status_t zk_instance_load_default(zk_config_t *config, apr_pool_t *pool, zk_
     const char *file = zk_instance_default_file(pool);
     const char *dir = plat_state_dir("paddock", pool);
 
-    if (zk_instance_environment("ZOO_SCRIPT", pool) != NULL) {
+    if (plat_environment("ZOO_SCRIPT", pool) != NULL) {
         file = zk_instance_config_file(NULL, NULL, pool);
         if (script_may_go_without(dir, pool)) {
             fprintf(stderr,

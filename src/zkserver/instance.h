@@ -59,9 +59,6 @@ const char *zk_instance_audit_file(const char *name, const char *log_file, apr_p
 /* The value that KEY has for the server, as zk_config_text. */
 const char *zk_instance_value(const zk_instance_t *instance, const char *key);
 
-/* The environment variable NAME, NULL when missing or empty. */
-const char *zk_instance_environment(const char *name, apr_pool_t *pool);
-
 /* The last value of KEY among ENTRIES, of zk_property_t; NULL when missing or empty. */
 const char *zk_instance_entry(const apr_array_header_t *entries, const char *key);
 

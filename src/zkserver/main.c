@@ -399,7 +399,7 @@ static void complete_command_line(int argc, const char *const *argv, apr_pool_t 
     const char *program = plat_process_path(pool);
     const char **words = apr_pcalloc(pool, ((size_t)argc + 3) * sizeof(*words));
     bool has_class = has_word(argc, argv, ZK_MAIN_CLASS_OPTION);
-    bool lacks_class = (has_class || zk_instance_environment("ZOO_SCRIPT", pool) != NULL) &&
+    bool lacks_class = (has_class || plat_environment("ZOO_SCRIPT", pool) != NULL) &&
                        !has_word(own_line.count, own_line.words, ZK_MAIN_CLASS_OPTION);
     bool lacks_file = file != NULL && *file != '-' && !has_word(own_line.count, own_line.words, file);
     int count = 0;

@@ -13,6 +13,7 @@
 #include <apr_strings.h>
 
 #include "base/file.h"
+#include "base/plat.h"
 #include "base/value.h"
 #include "cli/help.h"
 #include "transport/family.h"
@@ -26,7 +27,7 @@ enum { WAIT_SECONDS_MAX = 86400 };
 /* Upstream's line, with the name of the script that was called. */
 static void print_script_usage(FILE *to, apr_pool_t *scratch)
 {
-    const char *script = zk_instance_environment("ZOO_SCRIPT", scratch);
+    const char *script = plat_environment("ZOO_SCRIPT", scratch);
 
     fprintf(to, "Usage: %s [--config <conf-dir>] {start|start-foreground|stop|version|restart|status|print-cmd}\n",
             script != NULL ? script : "zkserver");
@@ -185,7 +186,7 @@ static bool read_around(zk_arguments_t *given, const zk_verb_t *verb, int at, in
 static bool ignores_surplus(zk_verbs_t *verbs, const zk_verb_t *verb, const zk_arguments_t *given)
 {
     if (given->fault != ZK_ARGUMENTS_SURPLUS_ARGUMENT || (verb->flags & ZK_VERB_HEADER) == 0 ||
-        zk_instance_environment("ZOO_SCRIPT", verbs->pool) == NULL)
+        plat_environment("ZOO_SCRIPT", verbs->pool) == NULL)
         return false;
     fprintf(verbs->err, "warning: the arguments after '%s' are ignored\n", given->words[0]);
     return true;
@@ -215,7 +216,7 @@ static bool has_data(zk_verbs_t *verbs, const zk_instance_t *instance)
     static const char *const kinds[] = {"data", "txnlog"};
     size_t i;
 
-    if (zk_instance_environment("ZOO_DATADIR_AUTOCREATE_DISABLE", verbs->pool) == NULL)
+    if (plat_environment("ZOO_DATADIR_AUTOCREATE_DISABLE", verbs->pool) == NULL)
         return true;
     for (i = 0; i < 2; i++) {
         apr_finfo_t info;

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/file.h"
+#include "base/plat.h"
 #include "zkserver/files.h"
 #include "zkserver/service/service_internal.h"
 
@@ -25,7 +26,7 @@ static const char *find_namesake(const zk_verb_arguments_t *words, const char *n
 bool zk_bare_name_check(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const char *name, bool changes_server)
 {
     const char *other = find_namesake(words, name, verbs->pool);
-    bool has_option = words->config_dir != NULL || zk_instance_environment("ZOO_CONFIG_OPTION", verbs->pool) != NULL;
+    bool has_option = words->config_dir != NULL || plat_environment("ZOO_CONFIG_OPTION", verbs->pool) != NULL;
 
     if (other == NULL)
         return true;

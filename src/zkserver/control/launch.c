@@ -123,8 +123,8 @@ void zk_verb_print_warnings(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
 
     (void)zk_verb_load(&config, verbs, words, instance, &note);
     fflush(verbs->out);
-    if (words->service == NULL && zk_instance_environment("ZOO_SCRIPT", verbs->pool) != NULL &&
-        zk_instance_environment("KAFKA_OPTS", verbs->pool) != NULL)
+    if (words->service == NULL && plat_environment("ZOO_SCRIPT", verbs->pool) != NULL &&
+        plat_environment("KAFKA_OPTS", verbs->pool) != NULL)
         fputs("warning: KAFKA_OPTS applies to this server; unset it if it is meant for Kafka\n", verbs->err);
     zk_config_print_warnings(config, verbs->err);
     fflush(verbs->err);

@@ -224,7 +224,7 @@ static bool is_real_java(const char *path, apr_pool_t *pool)
 /* The first real Java in PATH, where an empty entry means the working directory; NULL if there is none. */
 static const char *search_real_java(apr_pool_t *pool)
 {
-    for (const char *rest = zk_instance_environment("PATH", pool); rest != NULL;) {
+    for (const char *rest = plat_environment("PATH", pool); rest != NULL;) {
         size_t size = strcspn(rest, ":");
         const char *path = apr_pstrcat(pool, size > 0 ? apr_pstrmemdup(pool, rest, size) : ".", "/java", NULL);
 
@@ -238,8 +238,8 @@ static const char *search_real_java(apr_pool_t *pool)
 static int run_real_java(const java_command_t *command, int argc, const char *const *argv)
 {
     apr_pool_t *pool = command->pool;
-    const char *home = zk_instance_environment("PADDOCK_JAVA_HOME", pool);
-    const char *depth = apr_pstrcat(pool, "x", zk_instance_environment(DEPTH_VARIABLE, pool), NULL);
+    const char *home = plat_environment("PADDOCK_JAVA_HOME", pool);
+    const char *depth = apr_pstrcat(pool, "x", plat_environment(DEPTH_VARIABLE, pool), NULL);
     const char *program = home != NULL ? apr_pstrcat(pool, home, "/bin/java", NULL) : search_real_java(pool);
     apr_array_header_t *arguments = apr_array_make(pool, argc + 1, sizeof(const char *));
 

@@ -20,7 +20,7 @@ enum { POLL_MS = 10, RESULT_MS_MAX = ZK_RELOAD_APPLY_MS_MAX + 5000 };
 /* The process that systemd names in MAINPID, if it is a zkserver and WORDS name no server; otherwise 0. */
 static int64_t find_unit_server(const zk_verb_arguments_t *words, apr_pool_t *pool)
 {
-    const char *text = zk_instance_environment("MAINPID", pool);
+    const char *text = plat_environment("MAINPID", pool);
     const char *program = NULL;
     int64_t pid = 0;
 

@@ -234,7 +234,7 @@ static apr_status_t spawn_without_secrets(int64_t *pid, const char *const *argv,
     apr_status_t rv;
 
     for (size_t i = 0; i < 2; i++) {
-        values[i] = zk_instance_environment(names[i], pool);
+        values[i] = plat_environment(names[i], pool);
         if (values[i] != NULL) {
             values[i] = apr_pstrdup(pool, values[i]);
             (void)apr_env_delete(names[i], pool);
@@ -501,7 +501,7 @@ static int stop(zk_verbs_t *verbs, const zk_instance_t *instance, find_running_f
                 : apr_pstrcat(verbs->pool, "dataDir is not set in ", instance->config_file, NULL));
     running = pid == 0 ? find_running(verbs, instance) : NULL;
     /* systemd sets MAINPID for ExecStop, and then stops that process itself.  A failure would mark the unit failed. */
-    if (running != NULL && zk_instance_environment("MAINPID", verbs->pool) == NULL)
+    if (running != NULL && plat_environment("MAINPID", verbs->pool) == NULL)
         return finish(verbs, ZK_VERB_FAILED, "FAILED TO STOP", running);
     if (pid == 0 && running == NULL && find_running == find_any_server)
         running = find_responder(verbs, instance);

@@ -6,6 +6,7 @@
 
 #include "auth/scheme.h"
 #include "base/arena.h"
+#include "base/plat.h"
 #include "base/value.h"
 #include "cli/auth_file.h"
 #include "cli/prompt.h"
@@ -13,7 +14,7 @@
 
 apr_status_t zk_credential_find(const char **credential, const char *file, apr_pool_t *pool, zk_note_t *note)
 {
-    const char *line = zk_instance_environment(ZK_CREDENTIAL_VARIABLE, pool);
+    const char *line = plat_environment(ZK_CREDENTIAL_VARIABLE, pool);
 
     *credential = NULL;
     if (file != NULL)

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <apr_strings.h>
 
+#include "base/plat.h"
 #include "base/value.h"
 #include "zkserver/files.h"
 #include "zkserver/join/join.h"
@@ -126,9 +127,9 @@ static apr_status_t read_environment(zk_pod_t *pod, apr_pool_t *pool, zk_note_t 
                   {"ZKSERVER_AUTH", &credential}};
 
     for (size_t i = 0; i < sizeof(needed) / sizeof(needed[0]); i++)
-        if ((*needed[i].value = zk_instance_environment(needed[i].name, pool)) == NULL)
+        if ((*needed[i].value = plat_environment(needed[i].name, pool)) == NULL)
             return zk_note(note, ZK_E_USAGE, "%s is not set; the pods of the Helm chart have it", needed[i].name);
-    pod->tls = zk_instance_environment("PADDOCK_POD_TLS", pool);
+    pod->tls = plat_environment("PADDOCK_POD_TLS", pool);
     return read_host(pod, host, pool, note);
 }
 

@@ -74,7 +74,7 @@ static bool await_roles(const zk_cluster_t *cluster, apr_pool_t *pool)
 
 static void print_connect_line(zk_verbs_t *verbs, const zk_cluster_t *cluster)
 {
-    const char *script = zk_instance_environment("ZOO_SCRIPT", verbs->pool);
+    const char *script = plat_environment("ZOO_SCRIPT", verbs->pool);
     size_t length = script == NULL ? 0 : strlen(script);
     bool is_cmd = length > 4 && strcmp(script + length - 4, ".cmd") == 0;
     int i;
@@ -82,7 +82,7 @@ static void print_connect_line(zk_verbs_t *verbs, const zk_cluster_t *cluster)
     /* PowerShell does not search the current directory, and reads unquoted commas as an array. */
     if (is_cmd)
         fprintf(verbs->out, "connect with: %szkCli.cmd -server \"",
-                zk_instance_environment("ZOO_CLI_IS_HERE", verbs->pool) != NULL ? ".\\" : "");
+                plat_environment("ZOO_CLI_IS_HERE", verbs->pool) != NULL ? ".\\" : "");
     else
         fprintf(verbs->out, "connect with: %s -server ", script != NULL ? "zkCli.sh" : "zkcli");
     for (i = 0; i < cluster->members->nelts; i++)

@@ -68,7 +68,7 @@ const plat_package_unit_t *zk_package_unit_of(const zk_verb_arguments_t *words, 
     int64_t pid = units->nelts > 0 ? zk_instance_running(instance) : 0;
 
     /* The caller is part of a unit, which expects the server as its own process, or for which systemctl would wait. */
-    if (zk_instance_environment("INVOCATION_ID", pool) != NULL)
+    if (plat_environment("INVOCATION_ID", pool) != NULL)
         return NULL;
     for (int i = 0; i < units->nelts; i++) {
         const plat_package_unit_t *unit = &APR_ARRAY_IDX(units, i, plat_package_unit_t);

@@ -204,7 +204,7 @@ static void warn_of_variables(zk_verbs_t *verbs)
     zk_note_t note;
 
     for (size_t i = 0; i < sizeof(levels) / sizeof(levels[0]); i++)
-        if (zk_instance_environment(levels[i], verbs->pool) != NULL)
+        if (plat_environment(levels[i], verbs->pool) != NULL)
             fprintf(verbs->err, "warning: %s reaches the service only if %s; put log.level into zoo.cfg\n", levels[i],
                     condition);
     (void)zk_java_options_read(options, ZK_JAVA_SERVER, &note);

@@ -38,9 +38,9 @@ static bool fail(zk_note_t *note, const char *what, const char *name, const zk_n
  * Its path keeps the links that the user has named, so that an upgrade can point them to another version. */
 static void find_programs(zk_unit_t *unit, apr_pool_t *pool)
 {
-    const char *bin = zk_instance_environment("ZOOBINDIR", pool);
-    const char *env_dir = zk_instance_environment("ZOO_ENV_READ", pool);
-    const char *log_dir = zk_instance_environment("ZOO_LOG_DIR", pool);
+    const char *bin = plat_environment("ZOOBINDIR", pool);
+    const char *env_dir = plat_environment("ZOO_ENV_READ", pool);
+    const char *log_dir = plat_environment("ZOO_LOG_DIR", pool);
 
     unit->program = plat_process_path(pool);
     if (bin != NULL && env_dir != NULL && zk_file_exists(apr_pstrcat(pool, bin, "/zkServer.sh", NULL), pool)) {

@@ -5,7 +5,6 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include <apr_env.h>
 #include <apr_strings.h>
 #include <apr_tables.h>
 
@@ -21,19 +20,12 @@
 #include "zktool/restore/backup_read.h"
 #include "zktool/text.h"
 
-static const char *environment(const char *name, apr_pool_t *pool)
-{
-    char *value = NULL;
-
-    return apr_env_get(&value, name, pool) == APR_SUCCESS && *value != '\0' ? value : NULL;
-}
-
 const char *zk_tool_find_config(apr_pool_t *pool)
 {
     static const char *const places[] = {"../conf", "../etc/zookeeper",
                                          "../../etc/paddock/default"};
-    const char *dir = environment("ZOOCFGDIR", pool);
-    const char *name = environment("ZOOCFG", pool);
+    const char *dir = plat_environment("ZOOCFGDIR", pool);
+    const char *name = plat_environment("ZOOCFG", pool);
     const char *program = plat_process_path(pool);
     const char *path;
     size_t i;
