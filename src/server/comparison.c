@@ -212,23 +212,13 @@ static void list_schemes(zk_comparison_t *comparison, zk_tree_t *tree)
     zk_buffer_free(&lists);
 }
 
-/* The znode after ZNODE, parents first; NULL: it is the last. */
-static const zk_znode_t *next_znode(const zk_znode_t *znode)
-{
-    const zk_znode_t *next = zk_znode_first_child(znode);
-
-    for (; next == NULL && znode != NULL; znode = zk_znode_parent(znode))
-        next = zk_znode_next_sibling(znode);
-    return next;
-}
-
 static void find_longest(zk_comparison_t *comparison, const zk_tree_t *tree)
 {
     const zk_znode_t *longest = zk_tree_find(tree, zk_str("/"));
     const zk_znode_t *znode;
     zk_buffer_t path = ZK_BUFFER_INIT;
 
-    for (znode = longest; znode != NULL; znode = next_znode(znode))
+    for (znode = longest; znode != NULL; znode = zk_znode_next_below(NULL, znode))
         if (zk_str_size(zk_znode_data(znode)) > zk_str_size(zk_znode_data(longest)))
             longest = znode;
     zk_znode_path(longest, &path);

@@ -482,6 +482,15 @@ zk_znode_t *zk_znode_next_sibling(const zk_znode_t *znode)
     return zk_znode_at(zk_znode_tree(znode), znode->body->next);
 }
 
+zk_znode_t *zk_znode_next_below(const zk_znode_t *top, const zk_znode_t *znode)
+{
+    zk_znode_t *next = zk_znode_first_child(znode);
+
+    for (; next == NULL && znode != top; znode = zk_znode_parent(znode))
+        next = zk_znode_next_sibling(znode);
+    return next;
+}
+
 uint32_t zk_znode_digest_base(const zk_znode_t *znode)
 {
     return znode->body->digest_base;

@@ -86,16 +86,6 @@ static note_t *note_at(zk_replica_t *replica, zk_str_t path, const zk_znode_t *z
     return note;
 }
 
-/* The znode after AT among TOP and those below it, parents first; NULL: there is none. */
-static const zk_znode_t *next_below(const zk_znode_t *top, const zk_znode_t *at)
-{
-    if (zk_znode_first_child(at) != NULL)
-        return zk_znode_first_child(at);
-    while (at != top && zk_znode_next_sibling(at) == NULL)
-        at = zk_znode_parent(at);
-    return at == top ? NULL : zk_znode_next_sibling(at);
-}
-
 /* Also for the paths that no znode can have, but a watch. */
 static zk_str_t parent_of(zk_str_t path)
 {
@@ -182,7 +172,8 @@ static bool hides_absent(zk_replica_t *replica, zk_str_t path)
 /* Has TOP, whose path has NOTE, or any znode below it changed since the hold began? */
 static bool has_changes_below(const zk_hold_t *hold, const zk_znode_t *top, note_t *note)
 {
-    for (const zk_znode_t *at = top; at != NULL && !note->is_walked && !note->has_changes; at = next_below(top, at))
+    for (const zk_znode_t *at = top; at != NULL && !note->is_walked && !note->has_changes;
+         at = zk_znode_next_below(top, at))
         note->has_changes = zk_znode_mzxid(at) > hold->zxid || zk_znode_pzxid(at) > hold->zxid;
     note->is_walked = true;
     return note->has_changes;

@@ -200,21 +200,13 @@ void zk_replica_load_past(zk_replica_t *replica, int64_t zxid, zk_str_t payload)
     zk_zab_load_past(replica->zab, zxid, payload);
 }
 
-static const zk_znode_t *next_znode(const zk_znode_t *znode)
-{
-    const zk_znode_t *next = zk_znode_first_child(znode);
-
-    for (; next == NULL && zk_znode_parent(znode) != NULL; znode = zk_znode_parent(znode))
-        next = zk_znode_next_sibling(znode);
-    return next;
-}
-
 static bool is_empty(const zk_tree_t *tree)
 {
     const zk_znode_t *config = zk_tree_find(tree, zk_str("/zookeeper/config"));
     zk_stat_persisted_t stat;
 
-    for (const zk_znode_t *znode = zk_tree_find(tree, zk_str("/")); znode != NULL; znode = next_znode(znode)) {
+    for (const zk_znode_t *znode = zk_tree_find(tree, zk_str("/")); znode != NULL;
+         znode = zk_znode_next_below(NULL, znode)) {
         zk_znode_stat_persisted(znode, &stat);
         if (stat.czxid > 0 || (znode != config && zk_str_size(zk_znode_data(znode)) > 0))
             return false;
@@ -255,7 +247,7 @@ static zk_mark_t find_change(void *baton, int64_t zxid, int64_t znodes_max)
     zk_mark_t latest = {0, 0};
     zk_stat_persisted_t stat;
 
-    for (; znode != NULL && znodes_max-- > 0; znode = next_znode(znode)) {
+    for (; znode != NULL && znodes_max-- > 0; znode = zk_znode_next_below(NULL, znode)) {
         zk_znode_stat_persisted(znode, &stat);
         if (stat.czxid <= 0) /* built in; each server sets the time of /zookeeper/config */
             continue;
