@@ -85,6 +85,24 @@ int zk_verb_refuse(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const ch
     return ZK_VERB_USAGE;
 }
 
+int zk_verb_fail(const zk_verbs_t *verbs, int code, const char *format, ...)
+{
+    va_list values;
+
+    fflush(verbs->out);
+    va_start(values, format);
+    vfprintf(verbs->err, format, values);
+    va_end(values);
+    fputc('\n', verbs->err);
+    fflush(verbs->err);
+    return code;
+}
+
+int zk_verb_report(const zk_verbs_t *verbs, const zk_note_t *note)
+{
+    return zk_verb_fail(verbs, ZK_VERB_FAILED, "%s", note->text);
+}
+
 /* Upstream's script answers a wrong word on standard output, and with 1. */
 static int refuse_as_initialize(zk_verbs_t *verbs, const zk_arguments_t *given, const zk_note_t *note)
 {

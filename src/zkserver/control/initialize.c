@@ -135,10 +135,8 @@ int zk_verb_initialize(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
     }
     if (options.config_file != NULL)
         instance = zk_instance_at(options.config_file, verbs->pool);
-    if (options.my_id != NULL && !zk_value_parse_int(options.my_id, &number, 0, INT64_MAX)) {
-        fprintf(verbs->err, "--myid: '%s' is not the number of a server\n", options.my_id);
-        return ZK_VERB_FAILED;
-    }
+    if (options.my_id != NULL && !zk_value_parse_int(options.my_id, &number, 0, INT64_MAX))
+        return zk_verb_fail(verbs, ZK_VERB_FAILED, "--myid: '%s' is not the number of a server", options.my_id);
     if (instance->unreadable.text[0] != '\0') {
         fprintf(verbs->out, "Unable to find config file at %s\n", instance->config_file);
         fprintf(verbs->err, "%s\n", instance->unreadable.text);
@@ -153,9 +151,7 @@ int zk_verb_initialize(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
     fflush(verbs->out);
     if (!may_go_on(verbs, &options, instance))
         return ZK_VERB_FAILED;
-    if (make_all(verbs, &options, instance, &note) != APR_SUCCESS) {
-        fprintf(verbs->err, "%s\n", note.text);
-        return ZK_VERB_FAILED;
-    }
+    if (make_all(verbs, &options, instance, &note) != APR_SUCCESS)
+        return zk_verb_report(verbs, &note);
     return ZK_VERB_OK;
 }

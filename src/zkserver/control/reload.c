@@ -90,10 +90,8 @@ int zk_verb_reload(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk
         fprintf(is_applied ? verbs->out : verbs->err, "%s: %s", is_applied ? "Reloaded" : "Not reloaded", report);
         return is_applied ? ZK_VERB_OK : ZK_VERB_FAILED;
     }
-    if (rv != APR_SUCCESS || zk_verb_load(&config, verbs, words, instance, &note) != APR_SUCCESS) {
-        fprintf(verbs->err, "Not reloaded: %s\n", note.text);
-        return ZK_VERB_FAILED;
-    }
+    if (rv != APR_SUCCESS || zk_verb_load(&config, verbs, words, instance, &note) != APR_SUCCESS)
+        return zk_verb_fail(verbs, ZK_VERB_FAILED, "Not reloaded: %s", note.text);
     fprintf(verbs->err, "The reload was requested, but only the server's log has its result: %s\n", unknown.text);
     return ZK_VERB_UNDECIDED;
 }

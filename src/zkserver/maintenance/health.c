@@ -128,8 +128,8 @@ int zk_health_command(zk_operator_t *op, const zk_operator_plan_t *plan)
         zk_remote_list_become_owner(op->remote))
         health = collect(op, true, true);
     if (health == NULL)
-        return zk_operator_fail(op, ZK_VERB_UNDECIDED, "%s did not complete the health check; try again",
-                                op->remote->connect);
+        return zk_verb_fail(op->verbs, ZK_VERB_UNDECIDED, "%s did not complete the health check; try again",
+                            op->remote->connect);
     if (plan->connect == NULL && zk_health_is_origin_outside(health) &&
         (mismatch = zk_own_id_find_mismatch(op->instance->survey.config, op->scratch)) != NULL)
         zk_health_add(health, ZK_HEALTH_CRITICAL, mismatch, ZK_OWN_ID_HELP " See cannot-join.md.");

@@ -80,9 +80,7 @@ int64_t zk_operator_count_clients(const zk_operator_t *op);
 /* Survey with ORDER until no client is left to let go, and CLIENTS are connected again or no more come. */
 int zk_operator_await_moves(zk_operator_t *op, zk_order_t order, int64_t clients);
 
-/* Print a line on standard error; returns CODE. */
-int zk_operator_fail(const zk_operator_t *op, int code, const char *format, ...) ZK_PRINTF(3, 4);
-/* The same for a server that has stopped answering. */
+/* Print that the server has stopped responding; returns ZK_VERB_UNDECIDED. */
 int zk_operator_lost(const zk_operator_t *op);
 
 /* ---- the commands ---- */

@@ -16,16 +16,14 @@ int zk_password_command(zk_verbs_t *verbs, const zk_instance_t *instance, bool i
         connect = "localhost:2181"; /* of a server without a configuration */
     if (connect == NULL)
         (void)zk_verb_find_own(&connect, &unused, instance, verbs->pool, &note); /* a permit needs no certificate */
-    if (connect == NULL) {
-        fprintf(verbs->err, "%s\nSpecify the server's zoo.cfg, or its address, such as localhost:2181.\n", note.text);
-        return ZK_VERB_FAILED;
-    }
+    if (connect == NULL)
+        return zk_verb_fail(verbs, ZK_VERB_FAILED,
+                            "%s\nSpecify the server's zoo.cfg, or its address, such as localhost:2181.", note.text);
     password = zk_owner_password(connect, verbs->pool, &note);
-    if (password == NULL) {
-        fprintf(verbs->err, "%s gives no password: %s\nRun this command on the machine of a running server, as root, "
-                            "an Administrator or the server's account.\n", connect, note.text);
-        return ZK_VERB_FAILED;
-    }
+    if (password == NULL)
+        return zk_verb_fail(verbs, ZK_VERB_FAILED,
+                            "%s gives no password: %s\nRun this command on the machine of a running server, as root, "
+                            "an Administrator or the server's account.", connect, note.text);
     fprintf(verbs->out, "%s\n", password);
     return ZK_VERB_OK;
 }

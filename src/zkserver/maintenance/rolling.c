@@ -133,12 +133,9 @@ static int await_serving(const rolling_t *rolling)
     const zk_rolling_server_t *missing;
 
     while ((missing = find_missing(rolling)) != NULL) {
-        if (plat_monotonic_ms() >= end_ms) {
-            fflush(rolling->verbs->out);
-            fprintf(rolling->verbs->err, "after %d seconds %s has not found a leader\n", rolling->wait_seconds,
-                    missing->label);
-            return ZK_VERB_FAILED;
-        }
+        if (plat_monotonic_ms() >= end_ms)
+            return zk_verb_fail(rolling->verbs, ZK_VERB_FAILED, "after %d seconds %s has not found a leader",
+                                rolling->wait_seconds, missing->label);
         apr_sleep((apr_interval_time_t)POLL_MS * 1000);
     }
     return ZK_VERB_OK;
@@ -170,10 +167,8 @@ static int await_others(const rolling_t *rolling, const zk_rolling_server_t *ser
 
     fflush(rolling->verbs->out);
     while ((missing = zk_rolling_call_roll(server, rolling->servers, rolling->count, rolling->scratch)) != NULL) {
-        if (plat_monotonic_ms() >= end_ms) {
-            fprintf(rolling->verbs->err, "not ok to stop %s: %s\n", server->label, missing);
-            return ZK_VERB_FAILED;
-        }
+        if (plat_monotonic_ms() >= end_ms)
+            return zk_verb_fail(rolling->verbs, ZK_VERB_FAILED, "not ok to stop %s: %s", server->label, missing);
         apr_pool_clear(rolling->scratch);
         apr_sleep((apr_interval_time_t)ROLL_CALL_MS * 1000);
     }
@@ -204,7 +199,7 @@ static int prepare_stop(const rolling_t *rolling, const zk_rolling_server_t *ser
     bool drains = false;
 
     if (code == ZK_VERB_OK && zk_operator_is_indispensable(&op))
-        (void)zk_operator_fail(&op, code, "%s has no redundancy: clients wait while it restarts", server->label);
+        (void)zk_verb_fail(op.verbs, code, "%s has no redundancy: clients wait while it restarts", server->label);
     else if (code == ZK_VERB_OK && (code = zk_ok_to_stop(&op, &plan)) == ZK_VERB_OK)
         drains = true;
     zk_operator_close(&op);

@@ -245,10 +245,8 @@ int zk_pod_run(zk_pod_t *pod)
     zk_note_t note = {""};
 
     zk_stop_signal_listen();
-    if (prepare(&start, &note) != APR_SUCCESS) {
-        fprintf(pod->verbs->err, "%s\n", note.text);
-        return ZK_VERB_FAILED;
-    }
+    if (prepare(&start, &note) != APR_SUCCESS)
+        return zk_verb_report(pod->verbs, &note);
     if (start.list_file == NULL)
         return ZK_VERB_OK;
     return zk_verb_start_foreground(pod->verbs, pod->words, zk_instance_at(pod->config_file, start.pool));

@@ -30,13 +30,6 @@ static const zk_cluster_member_t *member_at(const zk_cluster_t *cluster, int i)
     return &APR_ARRAY_IDX(cluster->members, i, zk_cluster_member_t);
 }
 
-static int fail(zk_verbs_t *verbs, const zk_note_t *note)
-{
-    fflush(verbs->out);
-    fprintf(verbs->err, "%s\n", note->text);
-    return ZK_VERB_FAILED;
-}
-
 /* ---- the superuser ---- */
 
 static const char *password_file(const zk_cluster_t *cluster, apr_pool_t *pool)
@@ -179,16 +172,16 @@ int zk_cluster_prepare(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
         return ZK_VERB_OK;
     if (credential == NULL &&
         make_credential(&credential, cluster, verbs->pool, &note) != APR_SUCCESS)
-        return fail(verbs, &note);
+        return zk_verb_report(verbs, &note);
     if (set_restarting(cluster, credential, true, verbs->pool, &note) != APR_SUCCESS ||
         write_all(cluster, credential, verbs->pool, &note) != APR_SUCCESS)
-        return fail(verbs, &note);
+        return zk_verb_report(verbs, &note);
     fputs("restarting the servers, so that they accept changes of their list\n", verbs->out);
     fflush(verbs->out);
     code = restart_all(verbs, words, cluster);
     if (code == ZK_VERB_OK &&
         set_restarting(cluster, credential, false, verbs->pool, &note) != APR_SUCCESS)
-        return fail(verbs, &note);
+        return zk_verb_report(verbs, &note);
     return code;
 }
 
@@ -293,7 +286,7 @@ int zk_cluster_add(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk
 
     if (*plan.connect == '\0') {
         zk_note(&note, APR_SUCCESS, "no server of %s runs: pseudo-cluster start", cluster->dir);
-        return fail(verbs, &note);
+        return zk_verb_report(verbs, &note);
     }
     find_next(cluster, &name, &port);
     port = client_port != 0 ? client_port : port;
@@ -302,7 +295,7 @@ int zk_cluster_add(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk
     else if (lay_out_new(verbs, cluster, name, port, &note) == APR_SUCCESS)
         dir = apr_psprintf(verbs->pool, "%s/%d", cluster->dir, name);
     else
-        return fail(verbs, &note);
+        return zk_verb_report(verbs, &note);
     plan.config_file = apr_pstrcat(verbs->pool, dir, "/zoo.cfg", NULL);
     plan.log_dir = apr_pstrcat(verbs->pool, dir, "/logs", NULL);
     plan.service = name_service(verbs, cluster, apr_filepath_name_get(dir));
@@ -313,7 +306,7 @@ int zk_cluster_add(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk
     data_dir = zk_instance_at(plan.config_file, verbs->pool)->data_dir;
     code = zk_verb_make_private_directory(data_dir, verbs->pool, &note) == APR_SUCCESS
                ? zk_join(verbs, words, NULL, &plan)
-               : fail(verbs, &note);
+               : zk_verb_report(verbs, &note);
     if (code != ZK_VERB_OK && joining == NULL &&
         (apr_dir_remove(data_dir, verbs->pool) == APR_SUCCESS || !zk_file_exists(data_dir, verbs->pool)))
         (void)zk_verb_remove_tree(dir, verbs->pool, &note); /* it has not begun: the data directory was empty */
@@ -332,7 +325,7 @@ int zk_cluster_remove(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
 
         zk_note(&note, APR_SUCCESS,
                 "no other server of %s runs; `pseudo-cluster destroy` removes all", cluster->dir);
-        return fail(verbs, &note);
+        return zk_verb_report(verbs, &note);
     }
     code = zk_leave(verbs, words, member->instance, &plan);
     if (code != ZK_VERB_OK || zk_service_of_instance(member->instance, verbs->pool) == NULL)

@@ -139,11 +139,9 @@ static int control(zk_verbs_t *verbs, const plat_package_unit_t *unit, const cha
 int zk_package_unit_run(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_instance_t *instance,
                         const plat_package_unit_t *unit, zk_verb_fn_t *run)
 {
-    if (!zk_service_is_same_file(unit->config_file, instance->config_file, verbs->pool)) {
-        fprintf(verbs->err, "The systemd unit %s runs %s instead: specify that file, or -n %s\n", unit->name,
-                unit->config_file, unit->name);
-        return ZK_VERB_FAILED;
-    }
+    if (!zk_service_is_same_file(unit->config_file, instance->config_file, verbs->pool))
+        return zk_verb_fail(verbs, ZK_VERB_FAILED, "The systemd unit %s runs %s instead: specify that file, or -n %s",
+                            unit->name, unit->config_file, unit->name);
     if (run == zk_verb_stop && zk_arguments_value(words->given, "-n") == NULL &&
         (!unit->is_enabled || has_properties(words, verbs->pool))) {
         fprintf(verbs->err,

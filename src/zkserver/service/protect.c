@@ -387,10 +387,8 @@ int zk_verb_protect(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const z
         return protect_home(verbs, home);
     if (config != NULL)
         instance = zk_instance_find(words->config_dir, config, verbs->pool);
-    if (config != NULL && instance->unreadable.text[0] != '\0') {
-        fprintf(verbs->err, "Invalid config: %s\n", instance->unreadable.text);
-        return ZK_VERB_USAGE;
-    }
+    if (config != NULL && instance->unreadable.text[0] != '\0')
+        return zk_verb_fail(verbs, ZK_VERB_USAGE, "Invalid config: %s", instance->unreadable.text);
     all = zk_places_of_home(zk_places_home(verbs->pool), verbs->pool);
     is_done = zk_protect_places(all, NULL, verbs->err, verbs->pool);
     if (zk_file_exists(instance->config_file, verbs->pool))

@@ -27,13 +27,6 @@ int zk_service_refused(zk_verbs_t *verbs, apr_status_t rv, const zk_note_t *note
     return ZK_VERB_FAILED;
 }
 
-static int unknown(zk_verbs_t *verbs, const char *name)
-{
-    fflush(verbs->out);
-    fprintf(verbs->err, "No installed service named '%s'.\n", name);
-    return ZK_VERB_FAILED;
-}
-
 /* ---- which service ---- */
 
 /* A unit may name its configuration by way of a link. */
@@ -102,7 +95,7 @@ int zk_service_find(zk_verbs_t *verbs, zk_verb_arguments_t *words, const zk_inst
     if (rv != APR_SUCCESS)
         return zk_service_refused(verbs, rv, &note);
     if (state == PLAT_SERVICE_ABSENT)
-        return unknown(verbs, words->service);
+        return zk_verb_fail(verbs, ZK_VERB_FAILED, "No installed service named '%s'.", words->service);
     rv = plat_service_parameters(&parameters, words->service, verbs->pool, &note);
     if (rv != APR_SUCCESS)
         return zk_service_refused(verbs, rv, &note);
