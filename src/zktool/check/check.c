@@ -428,10 +428,8 @@ static int check_archive(check_job_t *job, const char *dir)
     rv = check_snapshots(job, &note);
     if (rv == APR_SUCCESS)
         rv = check_logs(job, &note);
-    if (rv != APR_SUCCESS) {
-        fprintf(job->tool->err, "%s\n", note.text);
-        return ZK_TOOL_INVALID;
-    }
+    if (rv != APR_SUCCESS)
+        return zk_tool_error(job->tool, ZK_TOOL_INVALID, "%s", note.text);
     return end_check(job);
 }
 
@@ -475,10 +473,8 @@ int zk_tool_check(zk_tool_t *tool, const zk_arguments_t *arguments)
     if (!take_release(tool, arguments, &words.release) || !find_directories(tool, &words))
         return ZK_TOOL_INVALID;
     if (!words.has_config && words.dirs_count == 1 && words.release == 0) {
-        if (zk_tool_enter_archive(&words.dirs[0], tool->pool, &note) != APR_SUCCESS) {
-            fprintf(tool->err, "%s\n", note.text);
-            return ZK_TOOL_INVALID;
-        }
+        if (zk_tool_enter_archive(&words.dirs[0], tool->pool, &note) != APR_SUCCESS)
+            return zk_tool_error(tool, ZK_TOOL_INVALID, "%s", note.text);
         if (zk_tool_is_archived(words.dirs[0], tool->pool))
             return check_archive(&job, words.dirs[0]);
     }

@@ -237,17 +237,12 @@ int zk_tool_certs_check(zk_tool_t *tool, const zk_arguments_t *arguments)
     bool has_quorum;
     zk_note_t note;
 
-    if (is_store(arguments->words[0], tool->pool)) {
-        fprintf(tool->err,
-                "zktool: '%s' has certificates; give the zoo.cfg of the server that uses them, or "
-                "see a single one with: openssl x509 -noout -text -in FILE\n",
-                arguments->words[0]);
-        return ZK_TOOL_INVALID;
-    }
-    if (zk_tool_read_config(&check.config, arguments->words[0], tool->pool, &note) != APR_SUCCESS) {
-        fprintf(tool->err, "zktool: %s\n", note.text);
-        return ZK_TOOL_INVALID;
-    }
+    if (is_store(arguments->words[0], tool->pool))
+        return zk_tool_error(tool, ZK_TOOL_INVALID,
+                             "zktool: '%s' has certificates; give the zoo.cfg of the server that uses them, or "
+                             "see a single one with: openssl x509 -noout -text -in FILE", arguments->words[0]);
+    if (zk_tool_read_config(&check.config, arguments->words[0], tool->pool, &note) != APR_SUCCESS)
+        return zk_tool_error(tool, ZK_TOOL_INVALID, "zktool: %s", note.text);
     has_clients = check.config.server->secure_client_port >= 0 ||
                   zk_tool_config_value(&check.config, "secureClientPort") != NULL ||
                   zk_tool_config_value(&check.config, "secureClientPortAddress") != NULL ||

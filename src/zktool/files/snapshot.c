@@ -134,10 +134,8 @@ static int print_snapshot(zk_tool_t *tool, const char *file, bool with_data, boo
     zk_note_t note = {""};
     int64_t zxid;
 
-    if (zk_snapshot_tree_read(&tree, file, with_data, tool->pool, &note) != APR_SUCCESS) {
-        fprintf(tool->err, "%s\n", note.text);
-        return ZK_TOOL_FAILED;
-    }
+    if (zk_snapshot_tree_read(&tree, file, with_data, tool->pool, &note) != APR_SUCCESS)
+        return zk_tool_report(tool, &note);
     if (as_json) {
         fprintf(tool->out,
                 "[1,0,{\"progname\":\"SnapshotFormatter.java\",\"progver\":\"0.01\","
@@ -170,10 +168,8 @@ int zk_tool_snapshot(zk_tool_t *tool, const zk_arguments_t *arguments)
         fprintf(tool->err, "File '%s' does not exist.\n", full);
         return ZK_TOOL_INVALID;
     }
-    if (with_data && as_json) {
-        fprintf(tool->err,
-                "Cannot specify both data dump (-d) and json mode (-json) in same call\n");
-        return ZK_TOOL_INVALID;
-    }
+    if (with_data && as_json)
+        return zk_tool_error(tool, ZK_TOOL_INVALID,
+                             "Cannot specify both data dump (-d) and json mode (-json) in same call");
     return print_snapshot(tool, file, with_data, as_json);
 }

@@ -49,10 +49,8 @@ int zk_tool_summary(zk_tool_t *tool, const zk_arguments_t *arguments)
     if (zk_snapshot_tree_read(&tree, file, false, tool->pool, &note) != APR_SUCCESS)
         return zk_tool_report(tool, &note);
     start = zk_snapshot_tree_find(tree, path);
-    if (start == NULL) {
-        fprintf(tool->err, "there is no znode '%s' in '%s'\n", path, file);
-        return ZK_TOOL_FAILED;
-    }
+    if (start == NULL)
+        return zk_tool_error(tool, ZK_TOOL_FAILED, "there is no znode '%s' in '%s'", path, file);
     print_level(tool->out, start, 0, (int)depth_max);
     putc('\n', tool->out);
     return ZK_TOOL_OK;

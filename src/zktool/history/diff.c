@@ -139,10 +139,8 @@ static int print_differences(const zk_tool_t *tool, const zk_past_t *first, cons
     comparing_t comparing = {second, false, found};
     int i;
 
-    if (before == NULL && after == NULL) {
-        fprintf(tool->err, "diff: there was no znode '%s' at either moment\n", path);
-        return ZK_TOOL_INVALID;
-    }
+    if (before == NULL && after == NULL)
+        return zk_tool_error(tool, ZK_TOOL_INVALID, "diff: there was no znode '%s' at either moment", path);
     if (before != NULL)
         zk_tool_visit(before, compare, &comparing);
     comparing.other = first;

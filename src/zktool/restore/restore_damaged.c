@@ -71,10 +71,8 @@ static int check_dirs(const zk_tool_t *tool, const char *data, const char *logs)
     apr_status_t rv = apr_stat(&info, data, APR_FINFO_TYPE, tool->pool);
     const char *file = logs == NULL || zk_file_is_regular(data, tool->pool) ? data : logs;
 
-    if (APR_STATUS_IS_ENOENT(rv)) {
-        fprintf(tool->err, "'%s' does not exist\n", data);
-        return ZK_TOOL_FAILED;
-    }
+    if (APR_STATUS_IS_ENOENT(rv))
+        return zk_tool_error(tool, ZK_TOOL_FAILED, "'%s' does not exist", data);
     if (!zk_file_is_regular(file, tool->pool))
         return ZK_TOOL_OK;
     fprintf(tool->err, "'%s' is a file; if it is a backup, restore it with: zktool recover --to DIR %s\n", file, file);
