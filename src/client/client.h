@@ -99,7 +99,6 @@ typedef struct zk_client_request {
 /* Why the last connection was not made, or was lost. */
 typedef struct zk_client_failure {
     int count;      /* failures until now */
-    bool was_up;    /* a session was using it */
     bool is_layers; /* the layer, such as TLS, has ended it */
     char text[512]; /* a sentence without a full stop */
     int32_t refused_bytes; /* of an answer that was too long and ended it; else 0 */

@@ -148,7 +148,6 @@ void zk_link_lose(zk_client_t *client, const char *why)
     uint64_t delay = client->options.retries_at_once ? 0 : zk_random_below(&client->random, ROUND_DELAY_MS / 4);
 
     client->failure.count++;
-    client->failure.was_up = phase == LINK_UP;
     client->failure.refused_bytes = 0;
     if (zk_stream_failure(&client->connection.stream) != NULL)
         client->failure.is_layers = true;

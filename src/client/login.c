@@ -21,7 +21,6 @@
 static void fail_login(zk_client_t *client, const char *why)
 {
     client->failure.count++;
-    client->failure.was_up = false;
     client->failure.is_layers = false;
     apr_cpystrn(client->failure.text, why, sizeof(client->failure.text));
     zk_error("server %s:%u: %s", client->host->name, (unsigned)client->host->port,

@@ -182,8 +182,6 @@ static void read_ibm_options(zk_sasl_credentials_t *credentials, const zk_jaas_s
     credentials->uses_key_table =
         credentials->key_table != NULL || is_true(section, "useDefaultKeytab");
     credentials->ticket_cache = file_option(section, "useCcache");
-    credentials->uses_ticket_cache =
-        credentials->ticket_cache != NULL || is_true(section, "useDefaultCcache");
 }
 
 /* A Kerberos key beside passwords counts, as in Java. */
@@ -264,7 +262,6 @@ apr_status_t zk_sasl_credentials_read(zk_sasl_credentials_t *credentials,
         .key_table = file_option(section, "keyTab"),
         .ticket_cache = file_option(section, "ticketCache"),
         .uses_key_table = is_true(section, "useKeyTab"),
-        .uses_ticket_cache = is_true(section, "useTicketCache"),
         .user = text_option(section, "username"),
         .password = zk_jaas_option(section, "password"),
     };

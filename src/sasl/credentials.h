@@ -25,7 +25,7 @@ typedef struct zk_sasl_credentials {
     const char *principal;    /* ours, such as "zookeeper/host@REALM"; NULL: not given */
     const char *key_table;    /* the file with our key; NULL: the system's default */
     const char *ticket_cache; /* NULL: the system's default */
-    bool uses_key_table, uses_ticket_cache;
+    bool uses_key_table;
     /* the other mechanisms */
     const char *user; /* who we are when we connect; NULL: not given */
     zk_secret_t password;

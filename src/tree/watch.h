@@ -79,13 +79,6 @@ int64_t zk_watch_data_count(const zk_watch_table_t *table); /* data table */
 int32_t zk_watch_client_count(const zk_watch_table_t *table, uint32_t client); /* the paths that it watches */
 int64_t zk_watch_data_paths(const zk_watch_table_t *table);
 int64_t zk_watch_data_clients(const zk_watch_table_t *table);
-/* Data-table watches by client and by path; visit is called once per pair, grouped. */
-void zk_watch_visit_by_client(const zk_watch_table_t *table,
-                              void (*visit)(void *baton, uint32_t client, zk_str_t path),
-                              void *baton);
-void zk_watch_visit_by_path(const zk_watch_table_t *table,
-                            void (*visit)(void *baton, uint32_t client, zk_str_t path),
-                            void *baton);
 
 /* All watches, with their MODES. */
 void zk_watch_visit_all(const zk_watch_table_t *table,
@@ -112,8 +105,8 @@ typedef struct zk_watch_place {
     bool has_children; /* watches on children are listed too, which ZooKeeper's commands leave out */
 } zk_watch_place_t;
 
-/* The same listings in steps: visit some hundred pairs, or look at some thousand records for them; PLACE->group says
- * which belong together.  A watch that exists all the time is visited once.  Returns false at the end. */
+/* List data-table watches by client or by path.  A step visits some hundred pairs, or looks at some thousand records;
+ * PLACE->group says which belong together.  A watch that exists all the time is visited once.  False at the end. */
 bool zk_watch_list_by_client(const zk_watch_table_t *table, zk_watch_place_t *place,
                              uint32_t clients_max,
                              void (*visit)(void *baton, uint32_t client, zk_str_t path),

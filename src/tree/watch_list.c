@@ -51,43 +51,6 @@ int64_t zk_watch_data_clients(const zk_watch_table_t *table)
     return table->data_clients;
 }
 
-void zk_watch_visit_by_client(const zk_watch_table_t *table,
-                              void (*visit)(void *baton, uint32_t client, zk_str_t path),
-                              void *baton)
-{
-    uint32_t cursor = 0;
-    zk_map64_entry_t *entry;
-
-    while ((entry = zk_map64_next(&table->clients, &cursor)) != NULL) {
-        const client_t *client = entry->value;
-        uint32_t place = 0;
-        uint32_t number;
-
-        while ((number = zk_watch_next_record(client, &place)) != 0) {
-            const record_t *record = record_at(table, number);
-
-            if ((modes_of(record) & MODES_DATA) != 0)
-                visit(baton, client->number, text_of(path_at(table, path_of(record))));
-        }
-    }
-}
-
-void zk_watch_visit_by_path(const zk_watch_table_t *table,
-                            void (*visit)(void *baton, uint32_t client, zk_str_t path), void *baton)
-{
-    uint32_t i;
-
-    for (i = 1; i < table->paths.used; i++) {
-        const path_t *path = path_at(table, i);
-        uint32_t number = path->text == NULL ? 0 : path->first;
-
-        for (; number != 0; number = record_at(table, number)->next)
-            if ((modes_of(record_at(table, number)) & MODES_DATA) != 0 &&
-                !owner_of(table, record_at(table, number))->has_left)
-                visit(baton, owner_of(table, record_at(table, number))->number, text_of(path));
-    }
-}
-
 /* A client's records are in the order of a salted hash, so the first ones are as good as any. */
 void zk_watch_sample(const zk_watch_table_t *table, uint32_t most,
                      void (*visit)(void *baton, const zk_watch_sample_t *sample), void *baton)

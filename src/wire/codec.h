@@ -28,8 +28,7 @@ void zk_record_print(const zk_record_desc_t *desc, const void *record, zk_buffer
 /* True when A and B of kind DESC have equal content. */
 bool zk_record_equal(const zk_record_desc_t *desc, const void *a, const void *b);
 
-/* Name of the record, as in records.def, and bytes of its struct. */
-const char *zk_record_name(const zk_record_desc_t *desc);
+/* The size of the record's struct. */
 size_t zk_record_struct_bytes(const zk_record_desc_t *desc);
 
 /* All descriptors in the order of records.def, ended by NULL: for tests and fuzzing. */

@@ -41,12 +41,6 @@ void zk_frame_end(zk_buffer_t *buffer, size_t mark)
     zk_put_u32(zk_buffer_bytes(buffer) + mark, (uint32_t)length);
 }
 
-void zk_frame_cancel(zk_buffer_t *buffer, size_t mark)
-{
-    ZK_ASSERT(zk_buffer_size(buffer) >= mark + ZK_FRAME_PREFIX_BYTES);
-    buffer->length = buffer->start + mark;
-}
-
 void zk_frame_append_reply(zk_buffer_t *buffer, int32_t xid, int64_t zxid, int32_t err,
                            const zk_record_desc_t *desc, const void *record)
 {

@@ -49,15 +49,12 @@ static inline zk_reader_t zk_frame_reader(const zk_frame_t *frame)
     return zk_reader(frame->body, (size_t)frame->length);
 }
 
-/* Reserve the prefix at the end of BUFFER.  Returns the mark for zk_frame_end or zk_frame_cancel;
+/* Reserve the prefix at the end of BUFFER.  Returns the mark for zk_frame_end;
  * between the two the caller may append to BUFFER but not consume from it. */
 size_t zk_frame_begin(zk_buffer_t *buffer);
 
 /* Fill in the length of the frame begun at MARK: all that was appended since. */
 void zk_frame_end(zk_buffer_t *buffer, size_t mark);
-
-/* Remove the frame begun at MARK from BUFFER. */
-void zk_frame_cancel(zk_buffer_t *buffer, size_t mark);
 
 /* Append a whole reply: prefix, ReplyHeader and RECORD of kind DESC, or no record if DESC is
  * NULL. */

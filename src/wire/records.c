@@ -94,11 +94,6 @@ const zk_record_desc_t *const zk_record_all[] = {
 #include "wire/undef.def"
     NULL};
 
-const char *zk_record_name(const zk_record_desc_t *desc)
-{
-    return desc->name;
-}
-
 size_t zk_record_struct_bytes(const zk_record_desc_t *desc)
 {
     return desc->struct_bytes;

@@ -268,11 +268,11 @@ static void watches_are_listed_by_path_or_by_client(void)
     add(2, "/b", ZK_WATCH_DATA);
     add(2, "/a", ZK_WATCH_RECURSIVE);
     add(1, "/c", ZK_WATCH_CHILD);
-    zk_watch_visit_by_path(table, list, &text);
+    CU_ASSERT_FALSE(zk_watch_list_by_path(table, &(zk_watch_place_t){0}, list, &text));
     zk_buffer_append(&text, "", 1);
     CU_ASSERT_STRING_EQUAL((char *)text.data, "1/a 2/a 2/b ");
     zk_buffer_clear(&text);
-    zk_watch_visit_by_client(table, list, &text);
+    CU_ASSERT_FALSE(zk_watch_list_by_client(table, &(zk_watch_place_t){0}, 3, list, &text));
     zk_buffer_append(&text, "", 1);
     CU_ASSERT_TRUE(strcmp((char *)text.data, "1/a 2/b 2/a ") == 0 ||
                    strcmp((char *)text.data, "1/a 2/a 2/b ") == 0);

@@ -197,7 +197,6 @@ static void each_kind_has_its_fields_in_order(void)
 
         CU_ASSERT_TRUE(desc->field_count > 0);
         CU_ASSERT_TRUE(desc->bytes_min > 0);
-        CU_ASSERT_EQUAL(zk_record_name(desc), desc->name);
         for (i = 1; i < desc->field_count; i++)
             CU_ASSERT_TRUE(desc->fields[i - 1].offset < desc->fields[i].offset);
     }

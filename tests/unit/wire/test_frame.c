@@ -91,18 +91,6 @@ static void a_frame_gets_its_length_also_if_the_buffer_moves_in_memory(void)
     CU_ASSERT_EQUAL(frame.length, sizeof(large));
 }
 
-static void a_cancelled_frame_leaves_the_earlier_bytes(void)
-{
-    zk_buffer_t *buffer = wire_buffer();
-    size_t mark;
-
-    zk_buffer_append(buffer, "ab", 2);
-    mark = zk_frame_begin(buffer);
-    zk_buffer_append(buffer, "cd", 2);
-    zk_frame_cancel(buffer, mark);
-    CU_ASSERT_TRUE(wire_buffer_is(buffer, "6162"));
-}
-
 static void replies_and_requests_equal_the_recorded_frames(void)
 {
     zk_create_response_t created = {zk_str("/a")};
@@ -129,7 +117,6 @@ static const zk_test_t tests[] = {
     {"the largest allowed length is accepted", the_largest_allowed_length_is_accepted},
     {"a frame gets its length also if the buffer moves in memory",
      a_frame_gets_its_length_also_if_the_buffer_moves_in_memory},
-    {"a cancelled frame leaves the earlier bytes", a_cancelled_frame_leaves_the_earlier_bytes},
     {"replies and requests equal the recorded frames",
      replies_and_requests_equal_the_recorded_frames},
     {NULL, NULL}};
