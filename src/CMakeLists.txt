@@ -116,6 +116,7 @@ zk_module(admin    DEPENDS replica zab membership session tree auth store http n
 zk_module(console  DEPENDS history feed audit config admin survey client replica zab membership session tree auth store http net sasl tls transport wire base)
 include(${PROJECT_SOURCE_DIR}/src/cmake/console_page.cmake)
 zk_module(server   DEPENDS archive history feed console audit config admin peer replica zab membership session tree auth store http net sasl tls transport wire base)
+target_link_libraries(zk_server PUBLIC zk_jansson)
 # clients and tools
 zk_module(client   DEPENDS sasl transport wire base)
 zk_module(survey   DEPENDS audit client membership transport wire base)

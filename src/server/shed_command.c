@@ -6,9 +6,9 @@
  * Facts: upstream Commands.java (ShedConnectionsCommand), after 3.9. */
 #include "server/shed_command.h"
 
-#include <stdlib.h>
 #include <string.h>
 #include <apr_strings.h>
+#include <jansson.h>
 
 #include "admin/access.h"
 #include "admin/command.h"
@@ -16,11 +16,11 @@
 #include "base/json.h"
 #include "audit/event.h"
 #include "base/log.h"
+#include "base/value.h"
 #include "server/backup.h"
 #include "server/server_internal.h"
 
 #define NAME "shed_connections"
-#define BLANKS " \t\r\n"
 
 enum { BODY_BYTES_MAX = 1024 };
 
@@ -33,63 +33,30 @@ typedef struct shed_body {
 typedef struct shed_request {
     zk_backup_request_t request;
     const char *fault; /* of the body; NULL: none */
-    long percentage;
+    int64_t percentage;
 } shed_request_t;
 
 /* ---- the body ---- */
 
-/* The end of the string, number or word at AT; NULL: there is none. */
-static const char *skip_scalar(const char *at)
+/* Read *PERCENTAGE from TEXT, an object of JSON; returns what is wrong, or NULL.  The number may be quoted. */
+static const char *read_percentage(int64_t *percentage, const char *text)
 {
-    size_t length = strcspn(at, BLANKS ",:{}[]\"");
+    json_t *body = json_loads(text, JSON_DECODE_INT_AS_REAL, NULL); /* so that a huge number is only out of range */
+    const json_t *value = json_object_get(body, "percentage");
+    const char *fault = NULL;
+    char number[32];
 
-    if (*at != '"')
-        return length > 0 ? at + length : NULL;
-    for (at++; *at != '"'; at += *at == '\\' && at[1] != '\0' ? 2 : 1)
-        if (*at == '\0')
-            return NULL;
-    return at + 1;
-}
-
-/* What follows the SIGN at AT, without blanks before and after it; NULL: it is not there. */
-static const char *skip_sign(const char *at, char sign)
-{
-    if (at == NULL)
-        return NULL;
-    at += strspn(at, BLANKS);
-    return *at == sign ? at + 1 + strspn(at + 1, BLANKS) : NULL;
-}
-
-/* Read *PERCENTAGE from TEXT, an object of JSON without nested values; returns what is wrong, or NULL. */
-static const char *read_percentage(long *percentage, const char *text)
-{
-    static const char key[] = "\"percentage\"";
-    const char *at = skip_sign(text, '{');
-    const char *found = NULL;
-    bool is_quoted;
-    char *end;
-
-    if (text[strspn(text, BLANKS)] == '\0')
-        return "Request body is required";
-    while (at != NULL && *at == '"') {
-        const char *value = skip_sign(skip_scalar(at), ':');
-
-        found = strncmp(at, key, strlen(key)) == 0 ? value : found;
-        at = value != NULL ? skip_scalar(value) : NULL;
-        if (skip_sign(at, ',') == NULL)
-            break;
-        at = skip_sign(at, ',');
-    }
-    at = skip_sign(at, '}');
-    if (at == NULL || *at != '\0')
-        return "Invalid JSON or failed to read request body: it has to be like {\"percentage\": 25}";
-    if (found == NULL)
-        return "Missing required field: percentage";
-    is_quoted = *found == '"';
-    *percentage = strtol(found + is_quoted, &end, 10);
-    if (end == found + is_quoted || end + is_quoted != skip_scalar(found) || *percentage < 0 || *percentage > 100)
-        return "Percentage must be between 0 and 100";
-    return NULL;
+    snprintf(number, sizeof(number), "%.17g", json_is_number(value) ? json_number_value(value) : -1.0);
+    if (text[strspn(text, " \t\r\n")] == '\0')
+        fault = "Request body is required";
+    else if (!json_is_object(body))
+        fault = "Invalid JSON or failed to read request body: it has to be like {\"percentage\": 25}";
+    else if (value == NULL)
+        fault = "Missing required field: percentage";
+    else if (!zk_value_parse_int(json_is_string(value) ? json_string_value(value) : number, percentage, 0, 100))
+        fault = "Percentage must be between 0 and 100";
+    json_decref(body);
+    return fault;
 }
 
 /* ---- the main thread ---- */
@@ -136,10 +103,10 @@ static bool shed(zk_inquiry_t *inquiry, const zk_admin_facts_t *facts, zk_buffer
     (void)out;
     if (refuses(asked, facts))
         return false;
-    event.shed.count = (int32_t)((zk_replica_count_clients(server->replica) * (int64_t)asked->percentage + 50) / 100);
+    event.shed.count = (int32_t)((zk_replica_count_clients(server->replica) * asked->percentage + 50) / 100);
     if (event.shed.count > 0)
         zk_server_step(server, &event);
-    zk_info("Shed %d connections (%ld%%)", event.shed.count, asked->percentage);
+    zk_info("Shed %d connections (%" PRId64 "%%)", event.shed.count, asked->percentage);
     audit(&asked->request, ZK_AUDIT_SUCCESS);
     zk_json_begin(&json, &answer);
     zk_json_open_object(&json, NULL);

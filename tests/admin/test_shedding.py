@@ -34,9 +34,9 @@ def test_a_wrong_request_closes_nothing(server):
             'Request body is required': [''],
             'Missing required field: percentage': ['{}', '{"percent": 100}', '{"a": "percentage"}'],
             'Percentage must be between 0 and 100': ['{"percentage": %s}' % value for value in (
-                -1, 101, 'null', '"x"', '100x', '9' * 30)],
+                -1, 101, 'null', '"x"', 25.5, '9' * 30)],
             'Invalid JSON': ['100', '{"percentage": 100', '{"percentage" 100}', '{"percentage": 100} x',
-                             '{"a\\']}.items():
+                             '{"percentage": 100x}', '{"a\\']}.items():
         for body in bodies:
             answer = shed(server, body)
             assert (answer.status, answer.json['error'][:len(error)]) == (400, error), body
