@@ -1,6 +1,7 @@
 /* feed_command.c -- implements `watch --from ZXID` and `history PATH`: the changes below a path since a zxid. */
 #include <inttypes.h>
 #include <string.h>
+#include <apr_strings.h>
 
 #include "base/plat.h"
 #include "base/value.h"
@@ -27,19 +28,16 @@ typedef struct request {
     bool wants_clients; /* by --clients: say why some are not named */
 } request_t;
 
-static bool take_request(zk_cli_feed_t *feed, const zk_arguments_t *arguments,
-                         request_t *request)
+bool zk_cli_take_limits(int64_t *left, int64_t *until_ms, zk_shell_t *shell, const zk_arguments_t *arguments,
+                        const char *items)
 {
-    zk_shell_t *shell = feed->shell;
     const char *count = zk_arguments_value(arguments, "n");
     const char *seconds = zk_arguments_value(arguments, "t");
     int64_t number = 0;
 
-    request->printer.shell = shell;
-    request->printer.as_json = zk_arguments_has(arguments, "json");
-    request->left = request->until_ms = INT64_MAX;
-    if (count != NULL && !zk_value_parse_int(count, &request->left, 1, INT64_MAX)) {
-        zk_cli_refuse(shell, "-n must be a number of changes, at least 1");
+    *left = *until_ms = INT64_MAX;
+    if (count != NULL && !zk_value_parse_int(count, left, 1, INT64_MAX)) {
+        zk_cli_refuse(shell, apr_psprintf(shell->scratch, "-n must be a number of %s, at least 1", items));
         return false;
     }
     if (seconds != NULL) {
@@ -47,8 +45,20 @@ static bool take_request(zk_cli_feed_t *feed, const zk_arguments_t *arguments,
             zk_cli_refuse(shell, "-t must be a number of seconds, at least 1");
             return false;
         }
-        request->until_ms = feed->until_ms = plat_monotonic_ms() + number * 1000;
+        *until_ms = plat_monotonic_ms() + number * 1000;
     }
+    return true;
+}
+
+static bool take_request(zk_cli_feed_t *feed, const zk_arguments_t *arguments,
+                         request_t *request)
+{
+    request->printer.shell = feed->shell;
+    request->printer.as_json = zk_arguments_has(arguments, "json");
+    if (!zk_cli_take_limits(&request->left, &request->until_ms, feed->shell, arguments, "changes"))
+        return false;
+    if (request->until_ms != INT64_MAX)
+        feed->until_ms = request->until_ms;
     return true;
 }
 

@@ -298,29 +298,6 @@ static int32_t follow(following_t *following, int64_t until_ms)
     return code;
 }
 
-static bool take_limits(zk_shell_t *shell, const zk_arguments_t *arguments,
-                        following_t *following, int64_t *until_ms)
-{
-    const char *count = zk_arguments_value(arguments, "n");
-    const char *seconds = zk_arguments_value(arguments, "t");
-    int64_t number = 0;
-
-    following->left = INT64_MAX;
-    *until_ms = INT64_MAX;
-    if (count != NULL && !zk_value_parse_int(count, &following->left, 1, INT64_MAX)) {
-        zk_cli_refuse(shell, "-n must be a number of events, at least 1");
-        return false;
-    }
-    if (seconds != NULL) {
-        if (!zk_value_parse_int(seconds, &number, 1, INT32_MAX)) {
-            zk_cli_refuse(shell, "-t must be a number of seconds, at least 1");
-            return false;
-        }
-        *until_ms = plat_monotonic_ms() + number * 1000;
-    }
-    return true;
-}
-
 int zk_cli_run_watch(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
     following_t following = {.shell = shell};
@@ -334,7 +311,7 @@ int zk_cli_run_watch(zk_shell_t *shell, const zk_arguments_t *arguments)
     following.wants_data = zk_arguments_has(arguments, "d");
     following.is_json = zk_arguments_has(arguments, "json");
     following.end = &following.first;
-    if (!take_limits(shell, arguments, &following, &until_ms) ||
+    if (!zk_cli_take_limits(&following.left, &until_ms, shell, arguments, "events") ||
         !zk_cli_path_is_valid(shell, following.root, false))
         return ZK_CLI_FAILED;
     was_set = has_watch(shell, following.root);

@@ -30,15 +30,6 @@ typedef struct feeder {
     apr_file_t *file;
 } feeder_t;
 
-static void wake_client(void *baton)
-{
-    zk_shell_t *shell = baton;
-
-    apr_thread_mutex_lock(shell->client_lock);
-    zk_client_wake(shell->client);
-    apr_thread_mutex_unlock(shell->client_lock);
-}
-
 static void read_chunks(void *baton)
 {
     feeder_t *feeder = baton;
@@ -66,7 +57,7 @@ static apr_status_t open_input(zk_cli_lines_t *lines)
     apr_status_t rv = apr_file_open_stdin(&feeder->file, pool);
 
     if (rv == APR_SUCCESS)
-        rv = zk_queue_create(&lines->chunks, CHUNKS_MAX, wake_client, lines->shell, pool);
+        rv = zk_queue_create(&lines->chunks, CHUNKS_MAX, zk_shell_wake_client, lines->shell, pool);
     feeder->chunks = lines->chunks;
     if (rv == APR_SUCCESS)
         rv = plat_thread_start(&thread, read_chunks, feeder);

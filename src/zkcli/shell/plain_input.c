@@ -37,15 +37,6 @@ static char end_of_input[] = "";
 static char too_long[] = ""; /* represents a line that is too long */
 static char with_nul[] = ""; /* represents a line that contains a NUL */
 
-static void wake_client(void *baton)
-{
-    zk_shell_t *shell = baton;
-
-    apr_thread_mutex_lock(shell->client_lock);
-    zk_client_wake(shell->client);
-    apr_thread_mutex_unlock(shell->client_lock);
-}
-
 static void put_line(reader_t *reader, const char *line, size_t length)
 {
     char *copy;
@@ -186,7 +177,7 @@ bool zk_plain_input_run(zk_shell_t *shell)
     reader->shell = shell;
     if (plat_input_is_terminal() || apr_file_open_stdin(&reader->pipe, shell->pool) != APR_SUCCESS)
         reader->pipe = NULL;
-    if (zk_queue_create(&reader->lines, LINES_QUEUED_MAX, wake_client, shell, shell->pool) !=
+    if (zk_queue_create(&reader->lines, LINES_QUEUED_MAX, zk_shell_wake_client, shell, shell->pool) !=
             APR_SUCCESS ||
         apr_thread_create(&thread, NULL, read_lines, reader, shell->pool) != APR_SUCCESS) {
         zk_buffer_printf(&shell->err, "cannot start a thread to read lines\n");

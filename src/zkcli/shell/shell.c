@@ -275,6 +275,15 @@ void zk_shell_remember(zk_shell_t *shell, const char *line)
     *slot = zk_text_copy(line);
 }
 
+void zk_shell_wake_client(void *baton)
+{
+    zk_shell_t *shell = baton;
+
+    apr_thread_mutex_lock(shell->client_lock);
+    zk_client_wake(shell->client);
+    apr_thread_mutex_unlock(shell->client_lock);
+}
+
 void zk_shell_end_line(zk_shell_t *shell, int exit_code)
 {
     shell->exit_code = exit_code;

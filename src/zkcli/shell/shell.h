@@ -84,6 +84,9 @@ const char *zk_shell_prompt(zk_shell_t *shell);
 /* Add LINE, which runs now, to the history. */
 void zk_shell_remember(zk_shell_t *shell, const char *line);
 
+/* Wake the client of the shell BATON; may be called from any thread. */
+void zk_shell_wake_client(void *baton);
+
 /* Line NUMBER of this session, or NULL when it is no longer kept. */
 const char *zk_shell_history(const zk_shell_t *shell, int number);
 
