@@ -24,18 +24,9 @@ static int check_ttl(const node_t *node)
     return node->ttl == -1 ? ZOK : ZBADARGUMENTS;
 }
 
-static int opcode_for(int mode, bool with_stat)
-{
-    if (mode == ZK_CREATE_CONTAINER)
-        return ZOO_CREATE_CONTAINER_OP;
-    if (mode == ZK_CREATE_TTL || mode == ZK_CREATE_TTL_SEQUENTIAL)
-        return ZOO_CREATE_TTL_OP;
-    return with_stat ? ZOO_CREATE2_OP : ZOO_CREATE_OP;
-}
-
 static int build(zhandle_t *zh, const node_t *node, bool with_stat, zk_api_request_t **made)
 {
-    int opcode = opcode_for(node->mode, with_stat);
+    int opcode = zk_build_create_type(node->mode, with_stat ? ZOO_CREATE2_OP : ZOO_CREATE_OP);
     zk_reply_kind_t kind = with_stat                 ? ZK_REPLY_PATH_STAT
                            : opcode == ZOO_CREATE_OP ? ZK_REPLY_PATH
                                                      : ZK_REPLY_PATH_OF_STAT;

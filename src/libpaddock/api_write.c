@@ -27,17 +27,11 @@ static int call(zhandle_t *zh, int rc, zk_api_request_t *request, struct Stat *s
 
 static int build_delete(zhandle_t *zh, const char *path, int version, zk_api_request_t **made)
 {
-    zk_delete_request_t record;
-    int rc = zk_api_request_check(zh, path, 0);
-    char *owned;
+    int rc = zk_build_path(zh, ZK_OP_DELETE, ZK_REPLY_VOID, path, made);
 
     if (rc != ZOK)
         return rc;
-    *made = zk_api_request_create(zh, ZK_OP_DELETE, ZK_REPLY_VOID);
-    record.path = zk_api_request_path(zh, path, &owned);
-    record.version = version;
-    zk_record_encode(&zk_record_delete_request, &record, &(*made)->body);
-    zk_free(owned);
+    zk_write_int(&(*made)->body, version);
     return ZOK;
 }
 
@@ -63,18 +57,12 @@ int zoo_delete(zhandle_t *zh, const char *path, int version)
 static int build_set(zhandle_t *zh, const char *path, const char *buffer, int buflen, int version,
                      zk_api_request_t **made)
 {
-    zk_set_data_request_t record;
-    int rc = zk_api_request_check(zh, path, 0);
-    char *owned;
+    int rc = zk_build_path(zh, ZK_OP_SET_DATA, ZK_REPLY_STAT, path, made);
 
     if (rc != ZOK)
         return rc;
-    *made = zk_api_request_create(zh, ZK_OP_SET_DATA, ZK_REPLY_STAT);
-    record.path = zk_api_request_path(zh, path, &owned);
-    record.data = zk_build_bytes(buffer, buflen);
-    record.version = version;
-    zk_record_encode(&zk_record_set_data_request, &record, &(*made)->body);
-    zk_free(owned);
+    zk_write_str(&(*made)->body, zk_build_bytes(buffer, buflen));
+    zk_write_int(&(*made)->body, version);
     return ZOK;
 }
 
@@ -106,16 +94,12 @@ int zoo_set2(zhandle_t *zh, const char *path, const char *buffer, int buflen, in
 static int build_set_acl(zhandle_t *zh, const char *path, int version, const struct ACL_vector *acl,
                          zk_api_request_t **made)
 {
-    int rc = zk_api_request_check(zh, path, 0);
-    char *owned;
+    int rc = zk_build_path(zh, ZK_OP_SET_ACL, ZK_REPLY_VOID, path, made);
 
     if (rc != ZOK)
         return rc;
-    *made = zk_api_request_create(zh, ZK_OP_SET_ACL, ZK_REPLY_VOID);
-    zk_write_str(&(*made)->body, zk_api_request_path(zh, path, &owned));
     zk_build_acl(&(*made)->body, acl);
     zk_write_int(&(*made)->body, version);
-    zk_free(owned);
     return ZOK;
 }
 

@@ -34,24 +34,27 @@ int zk_build_path(zhandle_t *zh, int32_t opcode, zk_reply_kind_t kind, const cha
 int zk_build_watched(zhandle_t *zh, int32_t opcode, zk_reply_kind_t kind, const char *path,
                      zk_watch_kind_t kind_of_watch, zk_watcher_t watcher, zk_api_request_t **made)
 {
-    zk_get_data_request_t record; /* all these records have the same fields */
-    int rc = zk_api_request_check(zh, path, 0);
-    char *owned;
+    int rc = zk_build_path(zh, opcode, kind, path, made);
 
     if (rc != ZOK)
         return rc;
-    *made = zk_api_request_create(zh, opcode, kind);
-    record.path = zk_api_request_path(zh, path, &owned);
-    record.watch = watcher.fn != NULL;
-    zk_record_encode(&zk_record_get_data_request, &record, &(*made)->body);
-    zk_free(owned);
-    if (record.watch) {
+    zk_write_bool(&(*made)->body, watcher.fn != NULL);
+    if (watcher.fn != NULL) {
         (*made)->watch = kind_of_watch;
         (*made)->watch_path = zk_text_copy(path);
         (*made)->is_config = path == zk_api_config_path;
         (*made)->watcher = watcher;
     }
     return ZOK;
+}
+
+int zk_build_create_type(int mode, int otherwise)
+{
+    if (mode == ZK_CREATE_CONTAINER)
+        return ZOO_CREATE_CONTAINER_OP;
+    if (mode == ZK_CREATE_TTL || mode == ZK_CREATE_TTL_SEQUENTIAL)
+        return ZOO_CREATE_TTL_OP;
+    return otherwise;
 }
 
 void zk_build_acl(zk_buffer_t *body, const struct ACL_vector *acl)

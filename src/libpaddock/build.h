@@ -7,7 +7,8 @@
 /* LENGTH bytes at DATA as they are sent: null where LENGTH is negative or DATA is missing. */
 zk_str_t zk_build_bytes(const char *data, int length);
 
-/* A request whose body is PATH, with the chroot before it: sync, get ACL and the like. */
+/* A request whose body is PATH, with the chroot before it: sync, get ACL and the like.  The caller appends
+ * any other fields. */
 int zk_build_path(zhandle_t *zh, int32_t opcode, zk_reply_kind_t kind, const char *path,
                   zk_api_request_t **made);
 
@@ -15,6 +16,9 @@ int zk_build_path(zhandle_t *zh, int32_t opcode, zk_reply_kind_t kind, const cha
  * the watch is of KIND_OF_WATCH. */
 int zk_build_watched(zhandle_t *zh, int32_t opcode, zk_reply_kind_t kind, const char *path,
                      zk_watch_kind_t kind_of_watch, zk_watcher_t watcher, zk_api_request_t **made);
+
+/* The type of a create with MODE: that for a container or a TTL, or else OTHERWISE. */
+int zk_build_create_type(int mode, int otherwise);
 
 /* Append the record of a create of TYPE (ZOO_CREATE_OP or another create) to BODY. */
 int zk_build_create_record(zhandle_t *zh, zk_buffer_t *body, int type, const char *path,

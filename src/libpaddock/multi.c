@@ -13,15 +13,6 @@
 #include "wire/multi.h"
 #include "wire/opcode.h"
 
-static int create_type(int mode, int otherwise)
-{
-    if (mode == ZK_CREATE_CONTAINER)
-        return ZOO_CREATE_CONTAINER_OP;
-    if (mode == ZK_CREATE_TTL || mode == ZK_CREATE_TTL_SEQUENTIAL)
-        return ZOO_CREATE_TTL_OP;
-    return otherwise;
-}
-
 static void init_create(zoo_op_t *op, const char *path, const char *value, int valuelen,
                         const struct ACL_vector *acl, int mode, char *path_buffer,
                         int path_buffer_len)
@@ -40,7 +31,7 @@ void zoo_create_op_init(zoo_op_t *op, const char *path, const char *value, int v
                         const struct ACL_vector *acl, int mode, char *path_buffer,
                         int path_buffer_len)
 {
-    op->type = create_type(mode, ZOO_CREATE_OP);
+    op->type = zk_build_create_type(mode, ZOO_CREATE_OP);
     init_create(op, path, value, valuelen, acl, mode, path_buffer, path_buffer_len);
 }
 
@@ -48,7 +39,7 @@ void zoo_create2_op_init(zoo_op_t *op, const char *path, const char *value, int 
                          const struct ACL_vector *acl, int mode, char *path_buffer,
                          int path_buffer_len)
 {
-    op->type = create_type(mode, ZOO_CREATE2_OP);
+    op->type = zk_build_create_type(mode, ZOO_CREATE2_OP);
     init_create(op, path, value, valuelen, acl, mode, path_buffer, path_buffer_len);
 }
 
