@@ -58,15 +58,6 @@ static void answer(zk_replica_t *replica, zk_replica_client_t *client, const zk_
     zk_reply_count(replica, client, request->type, request->xid, zxid, request->received);
 }
 
-static void refuse(zk_replica_t *replica, zk_replica_client_t *client, const zk_request_t *request,
-                   zk_code_t code)
-{
-    int64_t zxid = zk_replica_last_zxid(replica);
-
-    zk_reply_plain(replica, client, request->xid, zxid, (int32_t)code);
-    zk_reply_count(replica, client, request->type, request->xid, zxid, request->received);
-}
-
 typedef struct visit {
     const zk_changes_request_t *request;
     zk_feed_batch_t batch;
@@ -109,11 +100,11 @@ bool zk_changes_answer(zk_replica_t *replica, zk_replica_client_t *client, zk_re
     if (request->awaits_files)
         return false;
     if (replica->options.has_no_feed && !zk_identities_is_super(request->identities)) {
-        refuse(replica, client, request, ZK_CODE_NO_AUTH);
+        zk_reply_error(replica, client, request, ZK_CODE_NO_AUTH);
         return true;
     }
     if (!zk_record_decode(&zk_record_changes_request, &asked, &reader, replica->arena)) {
-        refuse(replica, client, request, ZK_CODE_MARSHALLING_ERROR);
+        zk_reply_error(replica, client, request, ZK_CODE_MARSHALLING_ERROR);
         return true;
     }
     if (asked.after_zxid == -1 && zk_record_decode(&zk_record_log_search, &search, &reader, replica->arena)) {
@@ -122,7 +113,7 @@ bool zk_changes_answer(zk_replica_t *replica, zk_replica_client_t *client, zk_re
     }
     if (asked.after_zxid < 0 || zk_str_size(asked.path) == 0 || asked.path.data[0] != '/' ||
         (asked.path.length > 1 && asked.path.data[asked.path.length - 1] == '/')) {
-        refuse(replica, client, request, ZK_CODE_BAD_ARGUMENTS);
+        zk_reply_error(replica, client, request, ZK_CODE_BAD_ARGUMENTS);
         return true;
     }
     zk_zab_keep_delivered(replica->zab);

@@ -139,6 +139,14 @@ void zk_reply_count(zk_replica_t *replica, zk_replica_client_t *client, int32_t 
     zk_reply_count_executed(replica, client, type, xid, zxid, received);
 }
 
+void zk_reply_error(zk_replica_t *replica, zk_replica_client_t *client, const zk_request_t *request, zk_code_t code)
+{
+    int64_t zxid = zk_replica_last_zxid(replica);
+
+    zk_reply_plain(replica, client, request->xid, zxid, (int32_t)code);
+    zk_reply_count(replica, client, request->type, request->xid, zxid, request->received);
+}
+
 void zk_reply_count_refused(zk_replica_t *replica, const zk_request_t *request, int64_t zxid)
 {
     zk_str_t body = {(const char *)request->frame, request->kind == ZK_REQUEST_READ ? request->frame_bytes : 0};

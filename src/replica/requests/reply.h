@@ -28,6 +28,9 @@ void zk_reply_count_executed(zk_replica_t *replica, zk_replica_client_t *client,
 /* The same as zk_reply_count for REQUEST, which was refused and not executed.  A read that fails is executed. */
 void zk_reply_count_refused(zk_replica_t *replica, const zk_request_t *request, int64_t zxid);
 
+/* Answer REQUEST, which was executed, with the error CODE at the last zxid, and count it. */
+void zk_reply_error(zk_replica_t *replica, zk_replica_client_t *client, const zk_request_t *request, zk_code_t code);
+
 /* Append STAT, 68 bytes. */
 void zk_reply_put_stat(zk_buffer_t *buffer, const zk_stat_t *stat);
 void zk_reply_put_znode(zk_buffer_t *buffer, const zk_znode_t *znode);

@@ -19,15 +19,6 @@
 #include "replica/snapshots/snapshots.h"
 #include "wire/codec.h"
 
-static void refuse(zk_replica_t *replica, zk_replica_client_t *client, const zk_request_t *request,
-                   zk_code_t code)
-{
-    int64_t zxid = zk_replica_last_zxid(replica);
-
-    zk_reply_plain(replica, client, request->xid, zxid, (int32_t)code);
-    zk_reply_count(replica, client, request->type, request->xid, zxid, request->received);
-}
-
 bool zk_backups_answer(zk_replica_t *replica, zk_replica_client_t *client, zk_request_t *request)
 {
     zk_reader_t reader = zk_reader(request->frame, (size_t)request->frame_bytes);
@@ -36,17 +27,17 @@ bool zk_backups_answer(zk_replica_t *replica, zk_replica_client_t *client, zk_re
     if (request->awaits_files)
         return false;
     if (!zk_record_decode(&zk_record_get_backup_request, &asked, &reader, replica->arena)) {
-        refuse(replica, client, request, ZK_CODE_MARSHALLING_ERROR);
+        zk_reply_error(replica, client, request, ZK_CODE_MARSHALLING_ERROR);
         return true;
     }
     if (asked.from < -1) {
-        refuse(replica, client, request, ZK_CODE_BAD_ARGUMENTS);
+        zk_reply_error(replica, client, request, ZK_CODE_BAD_ARGUMENTS);
         return true;
     }
     if (asked.from < 0 &&
         !zk_acl_table_shows_all(&replica->options.auth, zk_tree_acls(replica->tree),
                                 request->identities)) {
-        refuse(replica, client, request, ZK_CODE_NO_AUTH);
+        zk_reply_error(replica, client, request, ZK_CODE_NO_AUTH);
         return true;
     }
     request->awaits_files = true;
