@@ -5,13 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-static bool ends_with(const char *text, const char *end)
-{
-    size_t length = strlen(text);
-    size_t end_length = strlen(end);
-
-    return length > end_length && strcmp(text + length - end_length, end) == 0;
-}
+#include "base/text.h"
 
 const char *zk_prometheus_type(const char *name, const char *type, bool is_typed)
 {
@@ -20,9 +14,9 @@ const char *zk_prometheus_type(const char *name, const char *type, bool is_typed
     if (is_typed || strcmp(type, "summary") == 0)
         return type;
     if (strcmp(type, "counter") == 0)
-        return ends_with(name, "_total") ? type : "untyped";
+        return zk_text_has_suffix(name, "_total") ? type : "untyped";
     for (size_t i = 0; i < sizeof(reserved) / sizeof(reserved[0]); i++)
-        if (ends_with(name, reserved[i]))
+        if (zk_text_has_suffix(name, reserved[i]))
             return "untyped";
     return type;
 }

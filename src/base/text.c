@@ -12,6 +12,13 @@ bool zk_text_starts_with(const char *text, const char *start)
     return strncmp(text, start, strlen(start)) == 0;
 }
 
+bool zk_text_has_suffix(const char *text, const char *suffix)
+{
+    size_t length = strlen(text);
+
+    return length > strlen(suffix) && strcmp(text + length - strlen(suffix), suffix) == 0;
+}
+
 bool zk_text_matches(const char *text, const char *patterns, int flags, apr_pool_t *scratch)
 {
     const apr_array_header_t *list = apr_cstr_split(patterns, " ", 0, scratch);

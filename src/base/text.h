@@ -7,6 +7,9 @@
 
 bool zk_text_starts_with(const char *text, const char *start);
 
+/* Does TEXT end with SUFFIX, and have something before it? */
+bool zk_text_has_suffix(const char *text, const char *suffix);
+
 /* Does TEXT match one of the space-separated PATTERNS, with the FLAGS of apr_fnmatch? */
 bool zk_text_matches(const char *text, const char *patterns, int flags, apr_pool_t *scratch);
 

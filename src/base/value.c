@@ -109,6 +109,14 @@ const char *zk_value_trim(const char *text, apr_pool_t *pool)
     return apr_pstrmemdup(pool, text, size);
 }
 
+bool zk_value_is_blank(zk_str_t text)
+{
+    for (size_t i = 0; i < zk_str_size(text); i++)
+        if ((unsigned char)text.data[i] > ' ')
+            return false;
+    return true;
+}
+
 apr_array_header_t *zk_value_split(const char *text, char separator, apr_pool_t *pool)
 {
     apr_array_header_t *pieces = apr_array_make(pool, 4, sizeof(const char *));

@@ -10,6 +10,8 @@
 #include <apr_pools.h>
 #include <apr_tables.h>
 
+#include "base/bytes.h"
+
 /* Parse the whole TEXT as a number from MIN to MAX; false, with *VALUE unchanged, if it is not one.
  * The first accepts decimal digits with a sign, the second also the other forms of
  * Integer.decode. */
@@ -22,6 +24,9 @@ bool zk_value_same_word(const char *a, const char *b);
 
 /* TEXT without characters up to U+0020 at its start and end, in POOL. */
 const char *zk_value_trim(const char *text, apr_pool_t *pool);
+
+/* Has TEXT only characters up to U+0020, or none? */
+bool zk_value_is_blank(zk_str_t text);
 
 /* Split as Java's String.split does: empty pieces at the end are dropped, the first is kept.  An
  * array of const char *. */

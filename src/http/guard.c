@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "base/host.h"
+#include "base/text.h"
 #include "http/http_internal.h"
 
 enum { NAME_BYTES = 256 };
@@ -29,14 +30,6 @@ static bool copy_name(char name[NAME_BYTES], const char *host)
     if (size > 1 && name[size - 1] == '.')
         name[size - 1] = '\0';
     return true;
-}
-
-static bool ends_with(const char *name, const char *end)
-{
-    size_t length = strlen(name);
-    size_t wanted = strlen(end);
-
-    return length > wanted && strcmp(name + length - wanted, end) == 0;
 }
 
 /* Whether NAME is in LIST, separated by commas; "*" is every name. */
@@ -69,8 +62,8 @@ bool zk_http_is_host_allowed(const char *host, const char *machine, const char *
 
     if (!copy_name(name, host))
         return false;
-    return zk_host_is_numeric(name) || strchr(name, '.') == NULL || ends_with(name, ".localhost") ||
-           ends_with(name, ".local") || ends_with(name, ".internal") || is_listed(name, machine) ||
+    return zk_host_is_numeric(name) || strchr(name, '.') == NULL || zk_text_has_suffix(name, ".localhost") ||
+           zk_text_has_suffix(name, ".local") || zk_text_has_suffix(name, ".internal") || is_listed(name, machine) ||
            is_listed(name, allowed);
 }
 

@@ -13,6 +13,7 @@
 
 #include "audit/event.h"
 #include "base/log.h"
+#include "base/value.h"
 #include "replica/actions.h"
 #include "replica/replica_internal.h"
 #include "replica/sessions/hold.h"
@@ -52,16 +53,6 @@ static void append(zk_buffer_t *text, zk_str_t str)
     zk_write_raw(text, str.data, zk_str_size(str));
 }
 
-static bool is_blank(zk_str_t name)
-{
-    int32_t i;
-
-    for (i = 0; i < name.length; i++)
-        if ((uint8_t)name.data[i] > ' ')
-            return false;
-    return true;
-}
-
 /* The names of all IDENTITIES, separated by commas. */
 static zk_str_t users_text(zk_replica_t *replica, const zk_identities_t *identities)
 {
@@ -72,7 +63,7 @@ static zk_str_t users_text(zk_replica_t *replica, const zk_identities_t *identit
         zk_id_t id = zk_identities_at(identities, i);
         zk_str_t name = zk_auth_user_name(&id);
 
-        if (is_blank(name))
+        if (zk_value_is_blank(name))
             continue;
         if (zk_buffer_size(&replica->text) > 0)
             append(&replica->text, zk_str(","));

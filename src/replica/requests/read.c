@@ -7,6 +7,7 @@
  * Facts: upstream FinalRequestProcessor.java; docs/developing/client-protocol.md. */
 #include "replica/requests/read.h"
 
+#include "base/value.h"
 #include "replica/actions.h"
 #include "replica/diagnostics/stuck_clients.h"
 #include "replica/diagnostics/traffic.h"
@@ -520,20 +521,10 @@ typedef struct reply_listing {
     int32_t count;
 } reply_listing_t;
 
-static bool is_blank(zk_str_t text)
-{
-    size_t i;
-
-    for (i = 0; i < zk_str_size(text); i++)
-        if ((unsigned char)text.data[i] > ' ')
-            return false;
-    return true;
-}
-
 bool zk_read_lists_ephemeral(zk_str_t path, zk_str_t prefix)
 {
-    return is_blank(prefix) || (zk_str_size(path) >= zk_str_size(prefix) &&
-                                memcmp(path.data, prefix.data, zk_str_size(prefix)) == 0);
+    return zk_value_is_blank(prefix) || (zk_str_size(path) >= zk_str_size(prefix) &&
+                                         memcmp(path.data, prefix.data, zk_str_size(prefix)) == 0);
 }
 
 static void list_ephemeral(void *baton, zk_znode_t *znode)
