@@ -139,6 +139,8 @@ void zk_console_release(zk_console_question_t *question);
 zk_console_visitor_t *zk_console_enter(zk_console_t *console, zk_http_exchange_t *exchange);
 void zk_console_leave(zk_console_t *console, zk_console_visitor_t *visitor);
 bool zk_console_has_login(const zk_console_visitor_t *visitor);
+/* False if the header X-Console-Login names another login than EXCHANGE has; then it is answered. */
+bool zk_console_has_expected_login(zk_console_t *console, zk_http_exchange_t *exchange);
 /* May a stream go on that EXCHANGE began?  Not if the rules have changed, or if it HAD_LOGIN and that has ended. */
 bool zk_console_still_admits(zk_console_t *console, const zk_http_exchange_t *exchange, bool had_login);
 zk_console_session_t *zk_console_session_of(zk_console_visitor_t *visitor);

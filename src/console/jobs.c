@@ -56,9 +56,9 @@ static void work(void *baton)
 
     plat_thread_set_name("zk-console");
     while ((job = take_job(console)) != NULL) {
-        job->answer(
-            console, job->exchange,
-            zk_str_n((const char *)zk_buffer_bytes(&job->body), zk_buffer_size(&job->body)));
+        if (zk_console_has_expected_login(console, job->exchange))
+            job->answer(console, job->exchange,
+                        zk_str_n((const char *)zk_buffer_bytes(&job->body), zk_buffer_size(&job->body)));
         free_job(job);
     }
 }

@@ -182,6 +182,24 @@ static int check(zk_console_t *console, const zk_http_exchange_t *exchange, cons
     return status;
 }
 
+/* Without this check, a page whose login has ended would show what anybody may read as if it were all. */
+bool zk_console_has_expected_login(zk_console_t *console, zk_http_exchange_t *exchange)
+{
+    const char *expected = zk_http_header(exchange, "X-Console-Login");
+    const zk_console_visitor_t *visitor;
+    bool is_same;
+
+    if (expected == NULL)
+        return true;
+    zk_console_lock(console);
+    visitor = find_login(console, exchange);
+    is_same = zk_secret_equal(zk_str(expected), zk_str(visitor != NULL ? visitor->token : "none"));
+    zk_console_unlock(console);
+    if (!is_same)
+        zk_http_refuse(exchange, 412, "the login has ended, or another one has replaced it");
+    return is_same;
+}
+
 bool zk_console_still_admits(zk_console_t *console, const zk_http_exchange_t *exchange, bool had_login)
 {
     const char *error;

@@ -1,6 +1,7 @@
 // api.js -- sends every request of the page, each with a timeout, and knows who is logged in.
 
-/** What `me` said last: {login, token, certificate, writes, refusal, schemes, identities}. */
+/** What `me` said last: {login, token, certificate, writes, refusal, schemes, identities}. `ended` is the name of
+ * a login that has ended by itself. */
 export let me = { login: null, token: null, certificate: null, writes: false, refusal: null, schemes: ["digest"], identities: [] };
 
 export const TIMEOUT_MS = 15000; // longer than the server waits for a request of its own client session
@@ -20,6 +21,7 @@ export class Refusal extends Error {
     }
 }
 
+const LOGIN_REQUESTS = ["me", "login", "logout"]; // all others fail if the login is not the one in `me`
 const noResponse = () => new Refusal(0, "this server does not respond");
 const writeListeners = [];
 let inputAt = performance.now();
@@ -40,13 +42,15 @@ async function send(method, name, query, body, { signal, timeoutMs = TIMEOUT_MS 
     const controller = new AbortController();
     const abort = () => controller.abort();
     const timer = setTimeout(abort, timeoutMs);
+    const { token } = me;
     let answer, text;
     if (signal?.aborted) abort();
     signal?.addEventListener("abort", abort);
     try {
         answer = await fetch(addressOf(name, query), {
             method, body, cache: "no-store", credentials: "same-origin", signal: controller.signal,
-            headers: method === "GET" || !me.token ? {} : { "X-Console-Token": me.token },
+            headers: { ...(method !== "GET" && token && { "X-Console-Token": token }),
+                ...(!LOGIN_REQUESTS.includes(name) && { "X-Console-Login": token ?? "none" }) },
         });
         text = await answer.text();
     } catch {
@@ -54,6 +58,11 @@ async function send(method, name, query, body, { signal, timeoutMs = TIMEOUT_MS 
     } finally {
         clearTimeout(timer);
         signal?.removeEventListener("abort", abort);
+    }
+    if (answer.status === 412) {
+        if (me.token === token) await refreshMe();
+        throw me.login ? new Refusal(412, `the login has changed to ${me.login}, so nothing was done; try again`)
+            : new Refusal(401, "your login has ended, so nothing was done");
     }
     let content = null;
     try {
@@ -124,8 +133,13 @@ function become(answer) {
     for (const listener of listeners) listener();
 }
 
+/** Ask who is logged in, and tell the listeners if that has changed. */
 export async function refreshMe() {
-    become(await get("me"));
+    const { token } = me;
+    const answer = await get("me");
+    if (me.token !== token) return; // a later response has arrived first
+    if (answer.token === token && token !== null) me = answer;
+    else become({ ...answer, ended: answer.login ? null : me.login ?? me.ended });
 }
 
 export async function login(scheme, name, password) {
@@ -138,7 +152,7 @@ export async function loginByCertificate() {
 
 export async function logout() {
     await send("POST", "logout");
-    await refreshMe();
+    become(await get("me"));
 }
 
 /** May this browser change znodes now? */

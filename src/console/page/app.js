@@ -11,7 +11,7 @@ import * as locks from "./locks.js";
 import * as sessions from "./sessions.js";
 import * as changes from "./changes.js";
 import * as settings from "./settings.js";
-import { openForm, openLogin, sentence } from "./dialogs.js";
+import { endedNotice, openForm, openLogin, sentence } from "./dialogs.js";
 
 const views = { overview, tree, history, top, sizes, locks, sessions, changes, settings };
 const titles = { overview: "Overview", tree: "Tree", history: "History", top: "Top", sizes: "Sizes", locks: "Locks", sessions: "Sessions", changes: "Changes", settings: "Settings" };
@@ -48,7 +48,10 @@ function show() {
 
 function showMe() {
     document.getElementById("login").textContent = api.me.login ? `Log out ${api.me.login}` : "Log in";
+    document.body.classList.toggle("login-ended", Boolean(api.me.ended));
 }
+
+document.querySelector(".freshness").prepend(endedNotice());
 
 document.getElementById("login").addEventListener("click", () => {
     if (api.me.login) api.logout().catch((refusal) => openForm("Log out", h("p", { class: "error" }, sentence(refusal.message)), "Close", () => {}));

@@ -2,12 +2,19 @@
 import { h, markFocus } from "./dom.js";
 import * as api from "./api.js";
 
-const dialog = document.getElementById("dialog");
+const mainDialog = document.getElementById("dialog");
+const loginDialog = document.getElementById("login-dialog"); // opens above the other one, which keeps its text
 let restoreFocus = () => {}; // a refresh may replace the button that opened the dialog
+
+/** A notice with a button to log in. The style sheet shows it only while a login has ended. */
+export function endedNotice() {
+    return h("p", { class: "note ended", role: "alert" }, "Your login has ended. ",
+        h("button", { type: "button", onclick: openLogin }, "Log in again"));
+}
 
 /** Open a dialog with a form. SUBMIT(form data) may throw: its message is shown, and the dialog stays. It stays too
  * if SUBMIT has opened another one. Returns its button. */
-export function openForm(title, fields, button, submit, { danger = false, wide = false } = {}) {
+export function openForm(title, fields, button, submit, { danger = false, wide = false, dialog = mainDialog } = {}) {
     const error = h("p", { class: "error", role: "alert" });
     const action = h("button", { type: "submit", class: danger ? "danger" : "main" }, button);
     const form = h("form", {
@@ -24,12 +31,12 @@ export function openForm(title, fields, button, submit, { danger = false, wide =
             }
             action.disabled = false;
         },
-    }, h("h2", { id: "dialog-title" }, title), fields, error,
+    }, h("h2", { id: dialog.id + "-title" }, title), dialog === mainDialog && endedNotice(), fields, error,
     h("div", { class: "buttons" }, button === "Close" ? null : h("button", { type: "button", onclick: () => dialog.close() }, "Cancel"), action));
     dialog.replaceChildren(form);
     dialog.classList.toggle("broad", wide);
     if (!dialog.open) {
-        restoreFocus = markFocus(document.getElementById("main"));
+        if (dialog === mainDialog) restoreFocus = markFocus(document.getElementById("main"));
         dialog.showModal();
     }
     const first = form.querySelector("input, textarea");
@@ -37,11 +44,16 @@ export function openForm(title, fields, button, submit, { danger = false, wide =
     return action;
 }
 
-window.addEventListener("hashchange", () => dialog.close());
-dialog.addEventListener("close", () => {
-    if (dialog.open) return;
-    if (dialog.contains(document.activeElement)) document.activeElement.blur();
+window.addEventListener("hashchange", () => mainDialog.close());
+mainDialog.addEventListener("close", () => {
+    if (mainDialog.open) return;
+    if (mainDialog.contains(document.activeElement)) document.activeElement.blur();
     restoreFocus();
+});
+loginDialog.addEventListener("close", () => {
+    if (loginDialog.open) return;
+    loginDialog.replaceChildren(); // it has the password
+    if (mainDialog.open) (mainDialog.querySelector("textarea, input") ?? mainDialog.querySelector(".buttons button")).focus();
 });
 
 export function sentence(text) {
@@ -61,7 +73,7 @@ const schemes = {
 export function openLogin() {
     const { certificate, refusal, schemes: offered } = api.me;
     if (offered.length === 0 && refusal) {
-        openForm("Log in", h("p", {}, sentence(refusal)), "Close", () => {});
+        openForm("Log in", h("p", {}, sentence(refusal)), "Close", () => {}, { dialog: loginDialog });
         return;
     }
     const first = offered[0] || "digest";
@@ -77,8 +89,8 @@ export function openLogin() {
             type: "button",
             onclick: async () => {
                 await api.loginByCertificate();
-                dialog.close();
+                loginDialog.close();
             },
         }, "Use the certificate ", certificate)) : null,
-    ], "Log in", (data) => api.login(data.get("scheme") || first, data.get("name"), data.get("password")));
+    ], "Log in", (data) => api.login(data.get("scheme") || first, data.get("name"), data.get("password")), { dialog: loginDialog });
 }
