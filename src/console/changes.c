@@ -1,7 +1,8 @@
 /* changes.c -- creates, changes and deletes znodes, and sets their ACLs, for a browser that may change them.
  *
- * Requests to change or delete a znode carry the version that the browser has shown.  They fail if the znode has
- * another one by then, so that nobody overwrites a change that they have not seen. */
+ * Requests to change or delete a znode carry the version and the czxid that the browser has shown.  They fail if the
+ * znode has others by then, so that nobody overwrites a change that they have not seen.  The write checks the version.
+ * No write checks a czxid, so a read does that directly before it. */
 #include "console/console_internal.h"
 
 #include <stdlib.h>
@@ -23,6 +24,32 @@ static bool read_version(zk_http_exchange_t *exchange, int32_t *version)
     return false;
 }
 
+/* Is PATH still the znode whose czxid EXCHANGE names, if it names one?  If not, EXCHANGE is answered. */
+static bool is_same_znode(zk_http_exchange_t *exchange, zk_console_visitor_t *visitor, const char *path,
+                          zk_arena_t *arena)
+{
+    zk_console_session_t *session = zk_console_session_of(visitor);
+    const char *text = zk_http_query(exchange, "czxid", 0);
+    zk_get_acl_response_t reply;
+    int64_t czxid = -1;
+    zk_code_t code;
+
+    if (text == NULL)
+        return true;
+    (void)zk_console_read_hex(text, &czxid);
+    code = zk_console_session_call(session, ZK_OP_SYNC, &zk_record_sync_request, &(zk_sync_request_t){zk_str(path)},
+                                   NULL, NULL, arena);
+    if (code == ZK_CODE_OK)
+        code = zk_console_session_call(session, ZK_OP_GET_ACL, &zk_record_get_acl_request,
+                                       &(zk_get_acl_request_t){zk_str(path)}, &zk_record_get_acl_response, &reply,
+                                       arena);
+    if (code != ZK_CODE_OK)
+        zk_console_refuse_code(exchange, code, path);
+    else if (reply.stat.czxid != czxid)
+        zk_http_refuse(exchange, 409, "%s was deleted and created again by somebody else meanwhile", path);
+    return code == ZK_CODE_OK && reply.stat.czxid == czxid;
+}
+
 static void answer(zk_http_exchange_t *exchange, zk_code_t code, const char *path,
                    const zk_stat_t *stat)
 {
@@ -40,6 +67,17 @@ static void answer(zk_http_exchange_t *exchange, zk_code_t code, const char *pat
         zk_console_write_stat(&json, stat);
     zk_json_close(&json);
     zk_console_answer_json(exchange, &out);
+}
+
+/* The same for a create or a delete, which the ACL of the parent decides. */
+static void answer_as_child(zk_http_exchange_t *exchange, zk_code_t code, const char *path, const zk_stat_t *stat)
+{
+    int size = (int)(strrchr(path, '/') - path);
+
+    if (code == ZK_CODE_NO_AUTH)
+        zk_http_refuse(exchange, 403, "the ACL of the parent, %.*s, does not allow this", size > 0 ? size : 1, path);
+    else
+        answer(exchange, code, path, stat);
 }
 
 void zk_console_answer_create(zk_console_t *console, zk_http_exchange_t *exchange, zk_str_t body)
@@ -61,7 +99,7 @@ void zk_console_answer_create(zk_console_t *console, zk_http_exchange_t *exchang
     code = zk_console_session_call(zk_console_session_of(visitor), ZK_OP_CREATE2,
                                    &zk_record_create_request, &request, &zk_record_create2_response,
                                    &reply, arena);
-    answer(exchange, code, path, &reply.stat);
+    answer_as_child(exchange, code, path, &reply.stat);
     zk_arena_destroy(arena);
     zk_console_leave(console, visitor);
 }
@@ -74,7 +112,7 @@ void zk_console_answer_set(zk_console_t *console, zk_http_exchange_t *exchange, 
     zk_set_data_response_t reply;
     int32_t version;
 
-    if (visitor != NULL && read_version(exchange, &version)) {
+    if (visitor != NULL && read_version(exchange, &version) && is_same_znode(exchange, visitor, path, arena)) {
         zk_set_data_request_t request = {zk_str(path), body, version};
         zk_code_t code = zk_console_session_call(zk_console_session_of(visitor), ZK_OP_SET_DATA,
                                                  &zk_record_set_data_request, &request,
@@ -95,13 +133,13 @@ void zk_console_answer_delete(zk_console_t *console, zk_http_exchange_t *exchang
     int32_t version;
 
     (void)body;
-    if (visitor != NULL && read_version(exchange, &version)) {
+    if (visitor != NULL && read_version(exchange, &version) && is_same_znode(exchange, visitor, path, arena)) {
         zk_delete_request_t request = {zk_str(path), version};
 
-        answer(exchange,
-               zk_console_session_call(zk_console_session_of(visitor), ZK_OP_DELETE,
-                                       &zk_record_delete_request, &request, NULL, NULL, arena),
-               path, NULL);
+        answer_as_child(exchange,
+                        zk_console_session_call(zk_console_session_of(visitor), ZK_OP_DELETE,
+                                                &zk_record_delete_request, &request, NULL, NULL, arena),
+                        path, NULL);
     }
     zk_arena_destroy(arena);
     if (visitor != NULL)
@@ -117,7 +155,7 @@ void zk_console_answer_set_acl(zk_console_t *console, zk_http_exchange_t *exchan
     zk_set_acl_response_t reply;
 
     if (visitor != NULL && read_version(exchange, &request.version) &&
-        zk_console_read_acl(exchange, body, &request.acl, arena)) {
+        zk_console_read_acl(exchange, body, &request.acl, arena) && is_same_znode(exchange, visitor, path, arena)) {
         request.path = zk_str(path);
         answer(exchange,
                zk_console_session_call(zk_console_session_of(visitor), ZK_OP_SET_ACL, &zk_record_set_acl_request,

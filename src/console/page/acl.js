@@ -76,7 +76,7 @@ export function editAcl(znode) {
     openForm(["ACL of ", short(znode.path)], [h("p", {}, "The ACL applies only to this znode; children do not inherit it."), entries,
         h("button", { type: "button", onclick: add }, "Add an entry"), note], "Save", async () => {
         if (znode.acl.some((entry) => /[\r\n\ufffd]/.test(entry.id))) throw new Error("An id in this ACL has bytes that this form would not keep; use zkcli setAcl");
-        await api.put("acl", { path: znode.path, version: String(znode.stat.aversion) },
+        await api.put("acl", api.unchanged(znode, "aversion"),
             read().map((entry) => `${entry.scheme}:${entry.id}:${entry.permissions}\n`).join(""));
     }, { wide: true });
 }

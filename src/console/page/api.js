@@ -77,15 +77,24 @@ async function send(method, name, query, body, { signal, timeoutMs = TIMEOUT_MS 
 async function write(...request) {
     try {
         return await send(...request);
+    } catch (refusal) {
+        if (refusal.isTransient) refusal.message = `the result is unknown, because ${refusal.message}`;
+        throw refusal;
     } finally {
         for (const listener of writeListeners) listener();
     }
 }
 
 export const get = (name, query, options) => send("GET", name, query, undefined, options);
+export const preview = (name, query, options) => send("POST", name, query, undefined, options);
 export const post = (name, query, body, options) => write("POST", name, query, body, options);
 export const put = (name, query, body) => write("PUT", name, query, body);
 export const remove = (name, query) => write("DELETE", name, query);
+
+/** The query of a write that applies only to ZNODE as it was read. FIELD names the version that must be the same. */
+export function unchanged({ path, stat }, field = "version") {
+    return { path, version: String(stat[field]), czxid: stat.czxid };
+}
 
 /** Call LISTENER after each write, whether it succeeded, failed or got no response. */
 export function onWrite(listener) {

@@ -36,7 +36,7 @@ export function restoreValue(path, data, done) {
             return;
         }
         openForm(title, [h("p", {}, `Version ${znode.stat.version} would change like this:`), diff(znode.data, data, 200)], "Restore", async () => {
-            await api.put("znode", { path, version: String(znode.stat.version) }, decode(data || ""));
+            await api.put("znode", api.unchanged(znode), decode(data || ""));
             done();
         }, { wide: true });
     });
@@ -75,7 +75,7 @@ function summary(preview) {
 
 async function showPreview(path, at, done, isWanted) {
     const title = ["Restore ", short(path)];
-    const preview = await api.post("restore", { path, at }, undefined, { timeoutMs: api.SCAN_TIMEOUT_MS });
+    const preview = await api.preview("restore", { path, at }, { timeoutMs: api.SCAN_TIMEOUT_MS });
     if (!isWanted()) return;
     if (preview.total === 0) {
         tell(title, "It is as it was then, apart from ephemeral znodes and newer ones.");

@@ -76,10 +76,29 @@ function editor(value) {
         (text !== null ? new TextEncoder().encode(data.get("value").replace(/\r\n/g, "\n")) : bytesOfHex(data.get("value"))) };
 }
 
+const isSame = (a, b) => a.length === b.length && a.every((byte, i) => byte === b[i]);
+
+/** After a conflict or a lost response, the dialog keeps the text and shows the value that the znode has now. Saving
+ * again replaces that one. */
 function edit(znode) {
     const { area, read } = editor(znode.data === null ? null : decode(znode.data));
-    openForm(`Change ${znode.path}`, area, `Save version ${znode.stat.version + 1}`, async (data) => {
-        await api.put("znode", { path: znode.path, version: String(znode.stat.version) }, read(data));
+    const other = h("div", { class: "other" });
+    const label = () => `Save version ${znode.stat.version + 1}`;
+    const button = openForm(`Change ${znode.path}`, [area, other], label(), async (data) => {
+        const value = read(data);
+        try {
+            await api.put("znode", api.unchanged(znode), value);
+        } catch (refusal) {
+            const now = refusal.status === 409 || refusal.isTransient ? await api.get("znode", { path: znode.path }).catch(() => null) : null;
+            if (now === null) throw refusal;
+            if (now.stat.mzxid === znode.stat.mzxid) throw new Error(`${refusal.message}. So far, the znode is unchanged`);
+            const hasText = isSame(decode(now.data || ""), value);
+            znode = now;
+            button.textContent = label();
+            other.replaceChildren(h("h3", {}, `Its value now, changed at ${date(now.stat.mtime)}`), valuePart(now, { form: "Text" }));
+            throw new Error(hasText ? `${refusal.isTransient ? refusal.message + ". But the" : "The"} znode now has your text, so there is nothing left to save`
+                : `${refusal.message}. Saving again replaces the value that it has now`);
+        }
     });
 }
 
@@ -96,7 +115,7 @@ function create(znode) {
 
 function drop(znode) {
     openForm(`Delete ${znode.path}?`, h("p", {}, `Its value has ${bytes(znode.stat.dataLength)}. It can be restored only while it is in the logs.`), "Delete", async () => {
-        await api.remove("znode", { path: znode.path, version: String(znode.stat.version) });
+        await api.remove("znode", api.unchanged(znode));
         const parent = znode.path.slice(0, znode.path.lastIndexOf("/")) || "/";
         location.hash = treeLink(parent);
     }, { danger: true });
