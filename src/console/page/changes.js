@@ -1,55 +1,156 @@
 // changes.js -- shows changes below a path as they happen, the newest first.
-import { h, clock, pathForm, plural, treeLink } from "./dom.js";
+//
+// A user who may read the change feed gets every change, because the feed resumes from the last zxid. Other users get
+// the events of a watch. Wherever following begins anew, a row marks the gap.
+import { h, pathForm, plural, treeLink, zonedClock } from "./dom.js";
 import * as api from "./api.js";
 import * as loader from "./loader.js";
 import { sentence } from "./dialogs.js";
 
 const ROWS_MAX = 500;
-const words = { created: "created", deleted: "deleted", changed: "changed", children: "children changed" };
+const FEED_EVERY_MS = 500;
+const PAGES_MAX = 20; // of the feed in one read; a reader who is further behind skips to the end
+const words = { created: "created", deleted: "deleted", changed: "changed", children: "children changed", acl: "new ACL" };
+const types = { create: "created", delete: "deleted", setData: "changed", setACL: "acl" };
+
+/** The rows for one path. They outlive the view, so that they are still there when the user returns. */
+class Log {
+    rows = h("ol", { class: "changes", "aria-label": "Changes" });
+    count = 0;
+    gaps = 0;
+    hasBegun = false;
+    after = null; // the zxid after which the feed resumes
+    token = api.me.token; // of the login that follows
+
+    constructor(path) {
+        this.path = path;
+    }
+
+    #insert(kind, time, word, text) {
+        this.rows.prepend(h("li", { class: kind }, h("time", {}, zonedClock(time)), h("span", { class: "tag" }, word), text));
+        for (let row = this.rows.lastChild; row && this.rows.children.length > ROWS_MAX + Math.min(this.gaps, ROWS_MAX);) {
+            const newer = row.previousSibling;
+            if (row.className !== "gap" || this.gaps > ROWS_MAX) row.remove();
+            row = newer;
+        }
+    }
+
+    add({ type, time, path }) {
+        this.count++;
+        this.#insert(type, time, words[type] || type, h("a", { href: treeLink(path) }, path));
+    }
+
+    markGap(reason) {
+        if (this.rows.firstChild?.className === "gap") return;
+        this.gaps++;
+        this.#insert("gap", Date.now(), "gap", h("span", {}, `Changes may be missing here, because ${reason}.`));
+    }
+
+    /** Following begins at the present, and not where it has ended. */
+    begin() {
+        if (this.hasBegun) this.markGap(this.token === api.me.token ? "the page could not follow them for a while" : "the login has changed");
+        Object.assign(this, { hasBegun: true, token: api.me.token });
+    }
+
+    describe() {
+        return (this.count === 0 ? `Waiting for changes below ${this.path} …`
+            : `${plural(this.count, "change")} since this view was opened${this.count > ROWS_MAX ? `, the last ${ROWS_MAX} are shown` : ""}.`)
+            + (this.gaps > 0 ? ` The list has ${plural(this.gaps, "gap")}.` : "");
+    }
+}
+
+let log = null;
+let restart = () => {}; // the open view
+
+api.onLogin(() => { // what a user could read does not stay after that user's logout
+    if (log === null || log.token === null || api.me.token !== null || api.me.ended) return;
+    log = new Log(log.path);
+    restart();
+});
+
+/** Add the changes since the last call to LOG. */
+async function readFeed(get, log) {
+    let after = log.token === api.me.token ? log.after : null;
+    let isNew = after === null;
+    if (isNew) {
+        const { server } = await get("overview");
+        if (!server.serving) throw new api.Refusal(503, "this server is looking for a leader");
+        after = server.zxid;
+    }
+    for (let pages = 0; pages < PAGES_MAX; pages++) {
+        const page = await get("history", { path: log.path, after, subtree: "1" });
+        if (isNew) log.begin();
+        else if (page.skipped) log.markGap("this server's log lacks them");
+        isNew = false;
+        for (const change of page.changes)
+            if (change.op === "setACL" && change.withheld) log.markGap("the server withholds them, or does not know them");
+            else log.add({ ...change, type: types[change.op] });
+        after = log.after = page.next;
+        if (page.end) return;
+    }
+    log.after = null;
+}
 
 export function open(main, path) {
     const { form, input } = pathForm("changes", "Follow");
     const state = h("p", { role: "status" });
-    const rows = h("ol", { class: "changes", "aria-label": "Changes" });
-    let count = 0;
-    main.append(h("h1", {}, "Changes as they happen"), h("section", { class: "card" }, form, state, rows));
+    const list = h("div", {});
+    const show = () => { state.textContent = log.describe(); };
+    let source = null;
+    main.append(h("h1", {}, "Changes as they happen"), h("section", { class: "card" }, form, state, list));
 
-    function describe() {
-        state.textContent = count === 0 ? `Waiting for changes below ${path} …`
-            : `${plural(count, "change")} since this view was opened${count > ROWS_MAX ? `, the last ${ROWS_MAX} are shown` : ""}.`;
+    function use(options) {
+        source?.close();
+        source = loader.source({ show, ...options });
+        source.reload();
     }
 
-    function add(change) {
-        count++;
-        rows.prepend(h("li", { class: change.type }, h("time", {}, clock(change.time)), h("span", { class: "tag" }, words[change.type] || change.type),
-            h("a", { href: treeLink(change.path) }, change.path)));
-        while (rows.children.length > ROWS_MAX) rows.lastChild.remove();
-        describe();
+    function useFeed() {
+        use({
+            everyMs: FEED_EVERY_MS, read: ({ get }) => readFeed(get, log),
+            fail: (refusal) => (refusal.isTransient ? state.replaceChildren(sentence(refusal.message)) : useWatch()),
+        });
     }
 
-    /** Open the stream. The loader calls this again after an interruption, a login and a logout. */
-    async function read({ get, signal }) {
-        try {
-            await api.stream("live", { path }, { change: add }, { signal, ended: (refusal) => source.interrupt(refusal) });
-        } catch (refusal) {
-            await get("children", { path, limit: 1 }); // EventSource does not tell why it failed
-            throw refusal;
-        }
+    /** The loader calls `read` again after an interruption, a login and a logout. */
+    function useWatch() {
+        const { token } = api.me;
+        const change = (event) => {
+            log.add(event);
+            show();
+        };
+        let hasOpened = false;
+        use({
+            isLive: true,
+            read: async ({ get, signal }) => {
+                if (hasOpened || api.me.token !== token) {
+                    useFeed(); // it may be readable now
+                    return;
+                }
+                try {
+                    await api.stream("live", { path }, { change }, { signal, ended: (refusal) => source.interrupt(refusal) });
+                } catch (refusal) {
+                    await get("children", { path, limit: 1 }); // EventSource does not tell why it failed
+                    throw refusal;
+                }
+                hasOpened = true;
+                log.after = null;
+                log.begin();
+            },
+            fail: (refusal) => {
+                state.textContent = sentence(refusal.message);
+                if (!refusal.isTransient) source.interrupt(refusal);
+            },
+        });
     }
 
-    const source = loader.source({
-        read, isLive: true, show: describe,
-        fail: (refusal) => {
-            state.textContent = sentence(refusal.message);
-            if (!refusal.isTransient) source.interrupt(refusal);
-        },
-        clear: () => {
-            input.value = path;
-            state.textContent = "Connecting …";
-            rows.replaceChildren();
-            count = 0;
-        },
-    });
-    source.restart();
-    return { move: (next) => { path = next; source.restart(); } };
+    restart = () => {
+        if (log?.path !== path) log = new Log(path);
+        input.value = path;
+        state.textContent = "Connecting …";
+        list.replaceChildren(log.rows);
+        useFeed();
+    };
+    restart();
+    return { move: (next) => { path = next; restart(); }, close: () => { restart = () => {}; } };
 }
