@@ -241,7 +241,7 @@ static int refuse_hidden(const past_reading_t *reading, zk_str_t path)
 }
 
 /* The znodes above the path decide whether the visitor may be told that there was none. */
-static int list(past_reading_t *reading, zk_subtree_t *put)
+static int list(past_reading_t *reading, zk_subtree_t *put, bool is_single)
 {
     for (size_t size = 1; size < zk_str_size(reading->path); size++) {
         zk_str_t above = zk_str_n(reading->path.data, size);
@@ -253,6 +253,10 @@ static int list(past_reading_t *reading, zk_subtree_t *put)
     }
     if (zk_subtree_list(put, reading->past->tree, reading->path, reading->note) != APR_SUCCESS)
         return 404;
+    while (is_single && put->count > 1 && !put->items[put->count - 2].is_above) {
+        put->count--;
+        put->ephemerals = 0;
+    }
     for (size_t i = 0; i < put->count; i++)
         if (!is_readable(reading, put->items[i].znode))
             return refuse_hidden(reading, zk_str(zk_subtree_path(put, &put->items[i])));
@@ -276,12 +280,12 @@ static int read_moment(past_reading_t *reading, const char *text, zk_moment_t *m
     return 400;
 }
 
-int zk_console_list_past(zk_console_t *console, zk_console_session_t *session, const char *path, const char *at,
-                         zk_subtree_t *put, int64_t *zxid, int64_t *intact_zxid, apr_pool_t *pool, zk_note_t *note)
+int zk_console_list_past(zk_console_t *console, zk_console_session_t *session, zk_console_past_t *asked,
+                         zk_subtree_t *put, apr_pool_t *pool, zk_note_t *note)
 {
     past_reading_t reading = {.console = console,
                               .session = session,
-                              .path = zk_str(path),
+                              .path = zk_str(asked->path),
                               .bytes_max = zk_budget_bytes(ZK_BUDGET_CONSOLE) / TREE_SHARE,
                               .hidden = ZK_MAP64_INIT,
                               .pool = pool,
@@ -296,18 +300,20 @@ int zk_console_list_past(zk_console_t *console, zk_console_session_t *session, c
         (void)zk_note(note, APR_SUCCESS, ZK_CONSOLE_PAST_DENIED, console->superuser_help);
         status = 403;
     } else {
-        status = read_moment(&reading, at, &moment);
+        status = read_moment(&reading, asked->at, &moment);
     }
     if (status == 0)
         status = build(&reading, &moment);
     if (status == 0 && !sees_all(&reading))
         status = find_later_acls(&reading);
     if (status == 0) {
-        *zxid = reading.past->zxid;
-        status = list(&reading, put);
+        asked->zxid = reading.past->zxid;
+        asked->time_ms = moment.is_zxid ? reading.past->time_ms : moment.time_ms;
+        status = list(&reading, put, asked->is_single);
     }
-    if (status == 0 && zk_deletion_spans(&deletion, reading.history, reading.path, *zxid, pool))
-        *intact_zxid = deletion.whole.first_zxid - 1;
+    if (status == 0 && !asked->is_single &&
+        zk_deletion_spans(&deletion, reading.history, reading.path, asked->zxid, pool))
+        asked->intact_zxid = deletion.whole.first_zxid - 1;
     zk_map64_free(&reading.hidden);
     zk_identities_release(reading.identities);
     return status;

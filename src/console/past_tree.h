@@ -6,11 +6,21 @@
 #include "history/past.h"
 #include "history/subtree.h"
 
-/* List in PUT what was at and below PATH at the moment AT, a zxid or a time; *ZXID is the last transaction up to then.
- * Returns 0, or the status of HTTP with which to refuse it, and a NOTE.  The znodes of PUT live in POOL; PUT is zeroed
- * by the caller, and freed in any case.  SESSION is the visitor's, and is kept alive.  If the moment lies inside a
- * deletion, *INTACT_ZXID is set to the last transaction before that. */
-int zk_console_list_past(zk_console_t *console, zk_console_session_t *session, const char *path, const char *at,
-                         zk_subtree_t *put, int64_t *zxid, int64_t *intact_zxid, apr_pool_t *pool, zk_note_t *note);
+/* The past that a visitor asks for. */
+typedef struct zk_console_past {
+    const char *path;
+    const char *at; /* a zxid or a time */
+    bool is_single; /* without the znodes below the path */
+    /* The results. */
+    int64_t zxid;        /* of the last transaction up to then */
+    int64_t time_ms;     /* the time that was asked for, or else that of the transaction; 0: unknown */
+    int64_t intact_zxid; /* the last transaction before the deletion in which the moment lies; 0: there is none */
+} zk_console_past_t;
+
+/* List in PUT the znodes of ASKED.  Returns 0, or the status of HTTP with which to refuse it, and a NOTE.  The znodes
+ * of PUT live in POOL; PUT is zeroed by the caller, and freed in any case.  SESSION is the visitor's, and is kept
+ * alive. */
+int zk_console_list_past(zk_console_t *console, zk_console_session_t *session, zk_console_past_t *asked,
+                         zk_subtree_t *put, apr_pool_t *pool, zk_note_t *note);
 
 #endif

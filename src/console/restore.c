@@ -16,12 +16,10 @@ enum { SHOWN_MAX = 200, VALUE_BYTES_MAX = 8192 };
 
 typedef struct restoring {
     zk_http_exchange_t *exchange;
-    const char *path;
     zk_console_session_t *session;
     zk_arena_t *arena; /* of one answer */
     zk_subtree_t put;
-    int64_t zxid;
-    int64_t intact_zxid; /* 0 unless `zxid` lies inside a deletion */
+    zk_console_past_t past;
 } restoring_t;
 
 static void submit(void *owner, int32_t opcode, zk_str_t body, zk_channel_done_fn_t *done, void *baton)
@@ -39,7 +37,7 @@ static void submit(void *owner, int32_t opcode, zk_str_t body, zk_channel_done_f
 
 static int64_t digest_of(restoring_t *restoring)
 {
-    uint64_t digest = zk_hash_u64((uint64_t)restoring->zxid);
+    uint64_t digest = zk_hash_u64((uint64_t)restoring->past.zxid);
 
     for (size_t i = 0; i < restoring->put.count; i++) {
         const zk_subtree_item_t *item = &restoring->put.items[i];
@@ -127,10 +125,11 @@ static void answer(restoring_t *restoring, int64_t transactions)
 
     zk_json_begin(&json, &out);
     zk_json_open_object(&json, NULL);
-    zk_json_text(&json, "path", restoring->path);
-    zk_json_hex(&json, "at", restoring->zxid);
-    if (restoring->intact_zxid > 0)
-        zk_json_hex(&json, "before_deletion", restoring->intact_zxid);
+    zk_json_text(&json, "path", restoring->past.path);
+    zk_json_hex(&json, "at", restoring->past.zxid);
+    zk_json_integer(&json, "time", restoring->past.time_ms);
+    if (restoring->past.intact_zxid > 0)
+        zk_json_hex(&json, "before_deletion", restoring->past.intact_zxid);
     zk_json_integer(&json, "missing", put->missing);
     zk_json_integer(&json, "other_data", put->other_data);
     zk_json_integer(&json, "other_acl", put->other_acl);
@@ -173,7 +172,7 @@ static void compare_and_write(restoring_t *restoring)
         answer(restoring, -1);
     else if (zk_console_read_hex(confirmed, &digest) == NULL || digest != digest_of(restoring))
         zk_http_refuse(restoring->exchange, 409, "%s has changed since the preview; nothing was written",
-                       restoring->path);
+                       restoring->past.path);
     else if (zk_subtree_write(&restoring->put, &transactions, &note) == APR_SUCCESS)
         answer(restoring, transactions);
     else
@@ -188,9 +187,7 @@ static void restore(zk_console_t *console, restoring_t *restoring)
 
     apr_pool_create_unmanaged_ex(&pool, zk_pool_abort, NULL);
     restoring->arena = zk_arena_create();
-    status = zk_console_list_past(console, restoring->session, restoring->path,
-                                  zk_http_query(restoring->exchange, "at", 0), &restoring->put, &restoring->zxid,
-                                  &restoring->intact_zxid, pool, &note);
+    status = zk_console_list_past(console, restoring->session, &restoring->past, &restoring->put, pool, &note);
     if (status == 0)
         compare_and_write(restoring);
     else
@@ -228,11 +225,13 @@ static void end_turn(zk_console_t *console)
 
 void zk_console_answer_restore(zk_console_t *console, zk_http_exchange_t *exchange, zk_str_t body)
 {
-    restoring_t restoring = {.exchange = exchange};
+    restoring_t restoring = {.exchange = exchange,
+                             .past = {.at = zk_http_query(exchange, "at", 0),
+                                      .is_single = zk_http_query(exchange, "only", 0) != NULL}};
     zk_console_visitor_t *visitor;
 
     (void)body;
-    if ((visitor = zk_console_enter_to_write(console, exchange, &restoring.path)) == NULL)
+    if ((visitor = zk_console_enter_to_write(console, exchange, &restoring.past.path)) == NULL)
         return;
     restoring.session = zk_console_session_like(console, visitor);
     zk_console_leave(console, visitor);

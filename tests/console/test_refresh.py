@@ -92,7 +92,7 @@ def test_a_view_is_stale_while_its_server_is_suspended(browser, alone, view, sel
 def test_the_time_of_the_data_names_the_zone_of_the_browser(browser, alone):
     before = int(time.time())
     browser.open(url(alone, '#/tree/a'))
-    shown = browser.find('#read-time', 'GMT+5:45').text
+    shown = browser.find('#read-time', '+05:45').text
     seconds = range(before, int(time.time()) + 1)
     assert any(time.strftime('%H:%M:%S', time.gmtime(second + 345 * 60)) in shown for second in seconds)
 

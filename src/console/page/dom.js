@@ -104,16 +104,18 @@ export function clock(ms) {
     return new Date(ms).toLocaleTimeString("en-GB");
 }
 
-/** The time of day with the browser's zone: "14:03:07 GMT+8". */
+const two = (n) => String(n).padStart(2, "0");
+
+/** The time of day with the browser's zone: "14:03:07 +08:00". */
 export function zonedClock(ms) {
-    return new Date(ms).toLocaleTimeString("en-GB", { timeZoneName: "short" });
+    const east = -new Date(ms).getTimezoneOffset();
+    return `${clock(ms)} ${east < 0 ? "-" : "+"}${two(Math.floor(Math.abs(east) / 60))}:${two(Math.abs(east) % 60)}`;
 }
 
-/** Date and time, in the browser's zone. */
+/** Date and time with the browser's zone, in a form that the server and zktool read. */
 export function date(ms) {
     const at = new Date(ms);
-    const two = (n) => String(n).padStart(2, "0");
-    return `${at.getFullYear()}-${two(at.getMonth() + 1)}-${two(at.getDate())} ${clock(ms)}`;
+    return `${at.getFullYear()}-${two(at.getMonth() + 1)}-${two(at.getDate())} ${zonedClock(ms)}`;
 }
 
 export function plural(count, one, many) {

@@ -18,6 +18,12 @@ const ZXID_MAX = 2n ** 63n - 1n;
 const hex = (zxid) => "0x" + zxid.toString(16);
 const words = { create: "created", delete: "deleted", setData: "changed", setACL: "new ACL" };
 
+/** The lowest znode that is at or above both paths. */
+function commonAncestor(a, b) {
+    while (a !== "/" && b !== a && !b.startsWith(a + "/")) a = a.slice(0, a.lastIndexOf("/")) || "/";
+    return a;
+}
+
 /** Collects rows from changes: each is a change with `old`, the value before it if that is known. */
 class Story {
     rows = [];
@@ -52,7 +58,7 @@ class Story {
         this.count++;
         this.remember(row, known);
         if (row.op === "delete" && last?.op === "delete" && last.session === row.session && row.time - last.until < RUN_GAP_MS) {
-            Object.assign(last, { path: row.path, until: row.time, count: last.count + 1, ephemeral: last.ephemeral && row.ephemeral,
+            Object.assign(last, { path: commonAncestor(last.path, row.path), until: row.time, count: last.count + 1, ephemeral: last.ephemeral && row.ephemeral,
                 paths: [row.path, ...last.paths.slice(0, RUN_PATHS_MAX - 1)] });
             return;
         }
@@ -71,29 +77,32 @@ function isNotice(row) {
 function content(row) {
     if (isNotice(row) && row.session !== "0x0") return h("p", { class: "by" }, `Session ${row.session} was closed. Deletes of its ephemerals may be missing here.`);
     if (isNotice(row)) return h("p", { class: "by" }, "Changes are withheld here: the server cannot tell whether their ACLs let you read them.");
-    if (row.count > 1) return h("ul", { class: "plain" }, row.paths.slice(1).map((path) => h("li", {}, pathLink(path, "history"))),
+    if (row.count > 1) return h("ul", { class: "plain" }, row.paths.filter((path) => path !== row.path).map((path) => h("li", {}, pathLink(path, "history"))),
         row.count > row.paths.length ? h("li", { class: "empty" }, `and ${number(row.count - row.paths.length)} more`) : null);
     if (row.withheld) return h("p", { class: "by" }, "The value is withheld: an ACL has hidden it from you, or may have.");
     if (row.op === "setACL" || (row.op === "delete" && row.old === undefined)) return null;
     return [diff(row.old, row.data), row.op === "setData" && row.old === undefined ? h("p", { class: "by" }, "The previous value is unknown.") : null];
 }
 
-function buttons(row, path, story, reload) {
+/** A restore covers its row: the subtree of a deletion, or else one znode. */
+function buttons(row, story, reload) {
     if (!api.mayWrite() || row.ephemeral || isNotice(row)) return null;
     const present = story.znodes.get(row.path);
     const isValueOld = row.data !== undefined && (story.isCut || (present && present.data !== row.data));
     const before = hex(BigInt(row.zxid) - 1n);
+    const scope = { path: row.path, only: story.only || row.op !== "delete", when: `before the change at ${date(row.time)}` };
     return [isValueOld ? h("button", { type: "button", onclick: () => restoreValue(row.path, row.data, reload) }, "Restore this value") : null,
-        row.op === "create" ? null : h("button", { type: "button", onclick: () => restoreSubtree(path, before, reload) }, "Restore to before this")];
+        row.op === "create" ? null : h("button", { type: "button", onclick: () => restoreSubtree(scope, before, reload) }, "Restore to before this")];
 }
 
-function item(row, path, story, reload) {
+function item(row, story, reload) {
     const facts = [date(row.time), `zxid ${row.zxid}`, row.op === "setData" && `version ${row.version}`, row.ephemeral && "ephemeral",
         !isNotice(row) && (row.session === "0x0" ? "by the server" : `session ${row.session}`)];
     row.client = h("span", {});
     return h("li", { class: row.op },
         h("div", { class: "head" }, h("span", { class: "tag" }, isNotice(row) ? "withheld" : row.count > 1 ? `${number(row.count)} deleted` : words[row.op]),
-            pathLink(row.path, "history"), buttons(row, path, story, reload)),
+            row.paths[0] === row.path ? null : "below",
+            pathLink(row.path, "history"), buttons(row, story, reload)),
         h("p", { class: "by" }, row.client, facts.filter(Boolean).join(" · ")), content(row));
 }
 
@@ -115,17 +124,18 @@ export function open(main, path) {
     const only = h("input", { type: "checkbox", onchange: () => load() });
     const { form, input } = pathForm("history", "Show", h("label", { class: "check" }, only, "Only this znode"));
     const state = h("p", { role: "status" });
+    const result = h("p", { class: "note", role: "status" });
     const actions = h("div", { class: "buttons" });
     const list = h("ol", { class: "past", "aria-label": "Changes" });
     const more = h("div", { class: "buttons" });
     let current = null; // the story that was read last
-    main.append(h("h1", {}, "History"), h("section", { class: "card" }, form, state, actions, list, more));
+    main.append(h("h1", {}, "History"), h("section", { class: "card" }, form, result, state, actions, list, more));
 
     /** Read the changes between the zxids START and UNTIL into STORY. */
     async function read(story, start, until) {
         story.isPartial = start > 0n;
         for (let after = hex(start), isAtEnd = false; !isAtEnd && !story.isCut;) {
-            const page = await story.get("history", { path, after, subtree: only.checked ? "" : "1" });
+            const page = await story.get("history", { path, after, subtree: story.only ? "" : "1" });
             if (page.skipped) story.forget();
             story.skipped = page.skipped || story.skipped;
             for (const change of page.changes) {
@@ -160,14 +170,14 @@ export function open(main, path) {
         return (story.isPartial && story.hasOlder ? "At least " : "") + (story.count === 0 ? "The log has no change here that you may read" : plural(story.count, "change"))
             + (story.isCut && story.count > 0 ? ` up to ${date(story.rows.at(-1).until)}` : "")
             + (story.hasOlder ? ", of which the last ones are shown." : ".")
-            + (story.skipped ? ` The log begins after zxid ${story.skipped}.` : "");
+            + (story.skipped ? ` The log of this server begins after zxid ${story.skipped}. The console of another server may have older changes.` : "");
     }
 
     function show(story) {
         const rows = [...story.rows].reverse();
         const button = (text, onclick) => h("button", { type: "button", onclick }, text);
-        list.replaceChildren(...rows.map((row) => item(row, path, story, () => load())));
-        actions.replaceChildren(...[api.mayWrite() && button("Restore to a time …", () => restoreMoment(path, () => load())),
+        list.replaceChildren(...rows.map((row) => item(row, story, restored)));
+        actions.replaceChildren(...[api.mayWrite() && button("Restore to a time …", () => restoreMoment({ path, only: story.only }, restored)),
             story.isCut && button("Show the newest", () => load())].filter(Boolean));
         // Of a transaction that is partly shown the next page has all, unless it would be that page again.
         const until = story.hasOlder && BigInt(rows.at(-1).zxid) + (rows.at(-1).zxid === rows[0].zxid ? 0n : 1n);
@@ -179,7 +189,7 @@ export function open(main, path) {
     const source = loader.source({
         show, timeoutMs: api.SCAN_TIMEOUT_MS,
         read: async ({ get, argument: until = null }) => {
-            const story = Object.assign(new Story(), { get });
+            const story = Object.assign(new Story(), { get, only: only.checked });
             current = story;
             state.textContent = "Reading the log …";
             actions.replaceChildren(h("button", { type: "button", onclick: () => { story.isCut = story.isStopped = true; } }, "Stop"));
@@ -199,7 +209,14 @@ export function open(main, path) {
         more.replaceChildren();
     }
 
+    function restored(message) {
+        load();
+        result.append(h("span", {}, message));
+    }
+
     function load(until) {
+        if (actions.contains(document.activeElement) || more.contains(document.activeElement)) main.focus({ preventScroll: true });
+        result.replaceChildren();
         input.value = path;
         source.restart(until);
     }

@@ -1,5 +1,5 @@
 // restore.js -- shows what bringing back a value or a subtree would change, and then does it.
-import { h, bytes, number, plural, short } from "./dom.js";
+import { h, bytes, date, number, plural, short } from "./dom.js";
 import * as api from "./api.js";
 import { aclLines } from "./acl.js";
 import { field, openForm } from "./dialogs.js";
@@ -25,7 +25,7 @@ function prepare(title, work) {
 
 // ---- one value ----
 
-/** Give the znode at PATH the value DATA, in base64, again; then call DONE. */
+/** Give the znode at PATH the value DATA, in base64, again; then call DONE(message). */
 export function restoreValue(path, data, done) {
     const title = ["Restore a value of ", short(path)];
     prepare(title, async (isWanted) => {
@@ -37,7 +37,7 @@ export function restoreValue(path, data, done) {
         }
         openForm(title, [h("p", {}, `Version ${znode.stat.version} would change like this:`), diff(znode.data, data, 200)], "Restore", async () => {
             await api.put("znode", api.unchanged(znode), decode(data || ""));
-            done();
+            done(`The value of ${path} was restored.`);
         }, { wide: true });
     });
 }
@@ -65,47 +65,65 @@ function item(change) {
         change.next_sequence === undefined ? null : h("p", { class: "by" }, `Its next sequential child gets the number ${change.next_sequence}.`));
 }
 
-function summary(preview) {
-    return [h("p", {}, `As of zxid ${preview.at}: ${number(preview.missing)} to create, ${number(preview.other_data)} with other data, `
+const scopeOf = ({ path, only }) => (only ? `only ${path}` : `${path} and all below it`);
+
+function summary(scope, preview) {
+    return [h("p", { class: "name" }, `Restores ${scopeOf(scope)} to its state ${scope.when ?? (preview.time ? `at ${date(preview.time)}` : "after that transaction")}.`),
+        h("p", {}, `As of zxid ${preview.at}: ${number(preview.missing)} to create, ${number(preview.other_data)} with other data, `
         + `${number(preview.other_acl)} with another ACL. Newer znodes are kept.`,
     preview.ephemerals > 0 ? ` ${plural(preview.ephemerals, "ephemeral znode is", "ephemeral znodes are")} not restored.` : null),
     preview.low_counters > 0 ? h("p", { class: "note" }, `${plural(preview.low_counters, "znode has", "znodes have")} a sequence counter too high to restore: `
         + "the next sequential child gets a lower number than before.") : null];
 }
 
-async function showPreview(path, at, done, isWanted) {
-    const title = ["Restore ", short(path)];
-    const preview = await api.preview("restore", { path, at }, { timeoutMs: api.SCAN_TIMEOUT_MS });
+async function showPreview(scope, at, done, isWanted) {
+    const title = ["Restore ", short(scope.path)];
+    const query = { path: scope.path, only: scope.only ? "1" : "" };
+    const preview = await api.preview("restore", { ...query, at }, { timeoutMs: api.SCAN_TIMEOUT_MS });
     if (!isWanted()) return;
     if (preview.total === 0) {
         tell(title, "It is as it was then, apart from ephemeral znodes and newer ones.");
         return;
     }
-    const again = h("button", { type: "button", hidden: true, onclick: () => restoreSubtree(path, preview.at, done) }, "Preview again");
+    const again = h("button", { type: "button", hidden: true, onclick: () => restoreSubtree(scope, preview.at, done) }, "Preview again");
     const left = preview.total - preview.changes.length;
     const partial = preview.before_deletion ? h("p", { class: "note" }, "That time lies inside a deletion, so some znodes were already gone. ",
-        h("button", { type: "button", onclick: () => restoreSubtree(path, preview.before_deletion, done) }, "Preview the state before it")) : null;
-    openForm(title, [summary(preview), partial, h("ol", { class: "past", tabindex: "0", "aria-label": "What would change" }, preview.changes.map(item),
+        h("button", { type: "button", onclick: () => restoreSubtree({ ...scope, when: "before that deletion" }, preview.before_deletion, done) }, "Preview the state before it")) : null;
+    openForm(title, [summary(scope, preview), partial, h("ol", { class: "past", tabindex: "0", "aria-label": "What would change" }, preview.changes.map(item),
         left > 0 ? h("li", { class: "empty" }, `and ${number(left)} more`) : null), again], "Restore", async () => {
         try {
-            await api.post("restore", { path, at: preview.at, confirm: preview.preview }, undefined, { timeoutMs: api.SCAN_TIMEOUT_MS });
+            await api.post("restore", { ...query, at: preview.at, confirm: preview.preview }, undefined, { timeoutMs: api.SCAN_TIMEOUT_MS });
         } catch (refusal) {
             again.hidden = false;
             throw refusal;
         }
-        done();
+        done(`Restored ${scopeOf(scope)}: ${plural(preview.total, "znode")} changed.`);
     }, { wide: true });
 }
 
-/** Make PATH and all below it what they were after the zxid AT; then call DONE. */
-export function restoreSubtree(path, at, done) {
-    prepare(["Restore ", short(path)], (isWanted) => showPreview(path, at, done, isWanted));
+/** Make SCOPE what it was after the zxid AT; then call DONE(message). SCOPE has `path`, `only` to leave out the znodes
+ * below it, and optionally `when`, the words for that moment. */
+export function restoreSubtree(scope, at, done) {
+    prepare(["Restore ", short(scope.path)], (isWanted) => showPreview(scope, at, done, isWanted));
+}
+
+/** The moment that the user has typed, in a form that does not depend on the server's time zone. */
+function withZone(text) {
+    const [, day, hour, minute, second = "00"] = text.match(/^(?:(\d{4}-\d\d-\d\d)[ T]+)?(\d\d?):(\d\d)(?::(\d\d(?:\.\d+)?))?$/) ?? [];
+    if (hour === undefined) {
+        if (/^(0x[0-9a-f]+|@?\d{9,}|now|-.*|.* ago)$|:\d\d.*(z|utc|gmt|[+-]\d\d?(:?\d\d)?)$/i.test(text)) return text;
+        throw new Error(`Write the time with its zone, such as ${date(Date.now())}`);
+    }
+    const at = new Date(`${day ?? date(Date.now()).slice(0, 10)}T${hour.padStart(2, "0")}:${minute}:${second}`);
+    if (Number.isNaN(at.getTime()) || (day !== undefined && !date(at).startsWith(day))) throw new Error("There is no such time");
+    if (day === undefined && at > Date.now()) at.setDate(at.getDate() - 1);
+    return at.toISOString();
 }
 
 /** The same for a moment that is asked for. */
-export function restoreMoment(path, done) {
+export function restoreMoment(scope, done) {
     const input = h("input", { name: "at", required: true, spellcheck: "false", autocapitalize: "none" });
-    openForm(["Restore ", short(path)], field("Point in time", input,
-        "Such as -10m, a zxid, or 2026-12-24 02:40 in the server's time zone. Nothing is written before a preview."),
-    "Preview", (data) => showPreview(path, data.get("at"), done, () => input.closest("dialog")?.open));
+    openForm(["Restore ", short(scope.path)], field("Point in time", input,
+        `Such as -10m, a zxid, or ${date(Date.now())}. A time without a zone is in that of this browser. Nothing is written before a preview.`),
+    "Preview", (data) => showPreview(scope, withZone(data.get("at").trim()), done, () => input.closest("dialog")?.open));
 }
