@@ -1,5 +1,5 @@
-# embed.cmake -- writes the files of the console's page as a C source: cmake -DPAGE=DIR -DOUTPUT=FILE -P embed.cmake
-file(GLOB files ${PAGE}/*)
+# embed.cmake -- writes the files of the console's page as a C source: cmake -DFILES=LIST -DOUTPUT=FILE -P embed.cmake
+string(REPLACE "|" ";" files "${FILES}")
 list(SORT files)
 set(arrays "")
 set(rows "")
@@ -17,6 +17,9 @@ foreach(file ${files})
     set(type "text/css; charset=utf-8")
   elseif(kind STREQUAL ".svg")
     set(type "image/svg+xml")
+  elseif(kind STREQUAL ".md")
+    set(type "text/plain; charset=utf-8")
+    set(path "/console/manual/${name}")
   else()
     continue()
   endif()

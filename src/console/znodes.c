@@ -277,20 +277,27 @@ void zk_console_answer_children(zk_console_t *console, zk_http_exchange_t *excha
 
 /* ---- one znode ---- */
 
-/* The ACL, if its own entries let the session read it. */
-static void write_acl(znode_reading_t *reading)
+/* The ACL, if its own entries let the session read it; with the stat if HAS_STAT. */
+static zk_code_t write_acl(znode_reading_t *reading, bool has_stat)
 {
     const zk_get_acl_request_t request = {zk_str(reading->path)};
-    zk_json_writer_t *json = &reading->json;
     zk_get_acl_response_t reply;
+    zk_code_t code = zk_console_session_call(reading->session, ZK_OP_GET_ACL, &zk_record_get_acl_request, &request,
+                                             &zk_record_get_acl_response, &reply, reading->arena);
 
-    if (zk_console_session_call(reading->session, ZK_OP_GET_ACL, &zk_record_get_acl_request,
-                                &request, &zk_record_get_acl_response, &reply,
-                                reading->arena) != ZK_CODE_OK) {
-        zk_json_null(json, "acl");
-        return;
+    if (code != ZK_CODE_OK) {
+        zk_json_null(&reading->json, "acl");
+        return code;
     }
-    zk_console_write_acl(json, "acl", &reply.acl, false);
+    zk_console_write_acl(&reading->json, "acl", &reply.acl, false);
+    if (has_stat)
+        zk_console_write_stat(&reading->json, &reply.stat);
+    return code;
+}
+
+static zk_code_t write_only_acl(znode_reading_t *reading)
+{
+    return write_acl(reading, true);
 }
 
 /* A stat does not tell a container or a time to live from a persistent znode; only the tree does. */
@@ -355,12 +362,12 @@ static zk_code_t write_znode(znode_reading_t *reading)
     zk_json_base64(&reading->json, "data", reply.data);
     zk_console_write_stat(&reading->json, &reply.stat);
     write_kind(reading, &reply.stat);
-    write_acl(reading);
+    (void)write_acl(reading, false);
     return ZK_CODE_OK;
 }
 
 void zk_console_answer_znode(zk_console_t *console, zk_http_exchange_t *exchange, zk_str_t body)
 {
     (void)body;
-    answer_about(console, exchange, write_znode);
+    answer_about(console, exchange, zk_http_query(exchange, "acl", 0) != NULL ? write_only_acl : write_znode);
 }

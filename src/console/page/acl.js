@@ -59,6 +59,7 @@ function warning(acl) {
     if (acl.some((entry) => entry.scheme === "digest" && entry.id.endsWith(":x"))) return "Hashes appear as x because you lack the admin permission. The server will reject a change.";
     if (!acl.some((entry) => entry.permissions.includes("a"))) return "No entry grants the admin permission, so only the superuser will be able to change this ACL.";
     if (!acl.some((entry) => entry.permissions.includes("a") && namesMe(entry))) return "No entry gives you the admin permission, so you may not be able to change this ACL.";
+    if (!acl.some((entry) => entry.permissions.includes("r") && namesMe(entry))) return "No entry gives you the read permission, so you may not see this znode's value and children.";
     return "";
 }
 

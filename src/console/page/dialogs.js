@@ -30,6 +30,8 @@ export function openForm(title, fields, button, submit, { danger = false, wide =
                 error.textContent = sentence(refusal.message);
             }
             action.disabled = false;
+            if (dialog.open && form.isConnected && document.activeElement === document.body)
+                (form.querySelector("textarea, input") ?? action.previousSibling ?? action).focus();
         },
     }, h("h2", { id: dialog.id + "-title" }, title), dialog === mainDialog && endedNotice(), fields, error,
     h("div", { class: "buttons" }, button === "Close" ? null : h("button", { type: "button", onclick: () => dialog.close() }, "Cancel"), action));
@@ -39,8 +41,8 @@ export function openForm(title, fields, button, submit, { danger = false, wide =
         if (dialog === mainDialog) restoreFocus = markFocus(document.getElementById("main"));
         dialog.showModal();
     }
-    const first = form.querySelector("input, textarea");
-    (first || (wide ? action.previousSibling : action)).focus(); // a key that is still down confirms no preview
+    const first = danger ? null : form.querySelector("input, textarea");
+    (first || (wide || danger ? action.previousSibling : action)).focus(); // a key that is still down confirms nothing
     return action;
 }
 

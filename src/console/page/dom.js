@@ -128,9 +128,22 @@ export function endpoint(host, port) {
         port > 0 ? h("span", { class: "port" }, `:${port}`) : null);
 }
 
-/** A server's message, with the commands that it quotes in backticks shown as code. */
+/** A server's message, with the commands that it quotes in backticks shown as code, and links to the manual. */
 export function withCode(text) {
-    return (text || "").split(/`([^`]+)`/).map((part, index) => (index % 2 === 1 ? h("code", {}, part) : part));
+    const withLinks = (words) => words.split(/\b([a-z-]+\.md)\b/).map((part, index) =>
+        (index % 2 === 1 ? h("a", { href: "/console/manual/" + part, target: "_blank" }, part) : part));
+    return (text || "").split(/`([^`]+)`/).map((part, index) => (index % 2 === 1 ? h("code", {}, part) : withLinks(part)));
+}
+
+/** The NAME of a znode, with spaces that could be overlooked made visible. A percent-encoded name, as Dubbo has them,
+ * is followed by its decoded form. */
+export function znodeName(name) {
+    let decoded = name;
+    try {
+        decoded = decodeURIComponent(name);
+    } catch { /* it is not percent-encoded */ }
+    return [name.replace(/^ +| +$| {2,}/g, (spaces) => "␣".repeat(spaces.length)),
+        decoded === name ? null : h("span", { class: "decoded" }, short(decoded, 200))];
 }
 
 /** What a watch is for, in words. */
@@ -166,7 +179,7 @@ export function pathForm(view, button, ...more) {
         class: "line",
         onsubmit: (event) => {
             event.preventDefault();
-            const link = viewLink(view, input.value.replace(/^\/?/, "/"));
+            const link = viewLink(view, input.value.trim().replace(/^\/?/, "/"));
             if (link === location.hash) window.dispatchEvent(new Event("hashchange"));
             else location.hash = link;
         },

@@ -2,7 +2,7 @@
 //
 // The tree follows the pattern of WAI-ARIA: one item has the focus, the arrow keys move it, Enter chooses.  Children come
 // in pages of 200, so a znode with 100,000 of them opens as fast as any other. A refresh reads the open znodes only.
-import { h, fill, markFocus, number, plural, treeLink } from "./dom.js";
+import { h, fill, markFocus, number, plural, treeLink, znodeName } from "./dom.js";
 import * as api from "./api.js";
 import * as loader from "./loader.js";
 import { sentence } from "./dialogs.js";
@@ -112,7 +112,7 @@ export function open(main, firstPath) {
         entry.mayOpen = path === "/" || children > 0 || Boolean(listing?.extra);
         const isOpen = entry.mayOpen && opened.has(path) && listing !== undefined;
         fill(entry.row, [entry.mayOpen, children, ephemeral], () => [h("span", { class: entry.mayOpen ? "arrow" : "arrow none", "aria-hidden": "true" }),
-            h("span", { class: "name" }, name),
+            h("span", { class: "name" }, znodeName(name)),
             ephemeral ? h("span", { class: "tag", title: "deleted with its session" }, "ephemeral") : null,
             children === null ? h("span", { class: "tag", title: "its ACL does not let you read it" }, "no access") : null,
             children > 0 ? h("small", {}, number(children)) : null]);
@@ -205,7 +205,7 @@ export function open(main, firstPath) {
             show: (page) => fill(found, page, () => [
                 h("p", {}, page.found === 0 ? `No child of ${parent} has “${word}” in its name.`
                     : `${plural(page.found, "child", "children")} of ${parent} with “${word}”${page.more ? ", the first 50" : ""}:`),
-                h("ul", {}, page.children.map((child) => h("li", {}, h("a", { href: treeLink(join(parent, child.name)) }, child.name))))]),
+                h("ul", {}, page.children.map((child) => h("li", {}, h("a", { href: treeLink(join(parent, child.name)) }, znodeName(child.name)))))]),
             fail: (refusal) => fill(found, refusal.message, () => h("p", { class: "error" }, sentence(refusal.message))),
         });
         search.reload();

@@ -33,6 +33,7 @@ function valuePart(znode, choice) {
     const press = (name) => {
         for (const button of buttons) button.setAttribute("aria-pressed", String(button.textContent === name));
         output.textContent = forms[name];
+        output.classList.toggle("hex", name === "Hex");
     };
     press([choice.form, "JSON", "Text", "Hex"].find((name) => typeof forms[name] === "string"));
     return h("div", {}, h("div", { class: "forms", role: "group", "aria-label": "Show the value as" }, buttons,
@@ -143,9 +144,20 @@ function links(path) {
 
 function failurePart(path, refusal) {
     return [h("p", { class: "error" }, sentence(refusal.message)),
+        refusal.znode ? [h("h2", {}, "Permissions"), aclPart(refusal.znode)] : null,
         refusal.status === 404 ? h("p", {}, h("a", { href: viewLink("history", path) }, "Check its history")) : null,
         refusal.status === 401 ? h("button", { type: "button", class: "main", onclick: () => api.refreshMe().then(openLogin) }, "Log in") : null,
         refusal.status === 403 && !api.me.login && !api.me.refusal ? h("p", {}, "This browser is known to the server by its address only.") : null];
+}
+
+/** Read the znode PATH. If only its ACL may be read, the refusal has that in `znode`. */
+async function readZnode(get, path) {
+    try {
+        return await get("znode", { path });
+    } catch (refusal) {
+        if (refusal.status === 403) refusal.znode = await get("znode", { path, acl: "1" }).catch(() => null);
+        throw refusal;
+    }
 }
 
 /** Show the znode at PATH in ELEMENT, and return its source (loader.js). Each part is redrawn only when it changes, so
@@ -156,7 +168,7 @@ export function openZnode(element, path) {
     element.replaceChildren(title(path), body);
     const source = loader.source({
         element, everyMs: EVERY_MS,
-        read: async ({ get }) => [await get("znode", { path }), await get("watchers", { path }).catch((refusal) => ({ error: refusal.message }))],
+        read: async ({ get }) => [await readZnode(get, path), await get("watchers", { path }).catch((refusal) => ({ error: refusal.message }))],
         show: ([znode, watching]) => {
             fill(body, null, () => [buttons, value, stat, h("h2", {}, "Permissions"), acl, h("h2", {}, "Watchers"), watchers, links(path)]);
             fill(buttons, [znode.stat, api.mayWrite()], () => actions(znode));
@@ -165,7 +177,7 @@ export function openZnode(element, path) {
             fill(acl, [znode.acl, znode.stat, api.mayWrite()], () => aclPart(znode));
             fill(watchers, watching, () => watcherPart(watching));
         },
-        fail: (refusal) => fill(body, [refusal.message, api.me.login], () => failurePart(path, refusal)),
+        fail: (refusal) => fill(body, [refusal.message, refusal.znode, api.me.login], () => failurePart(path, refusal)),
     });
     source.reload();
     return source;
