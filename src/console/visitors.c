@@ -187,12 +187,15 @@ bool zk_console_has_expected_login(zk_console_t *console, zk_http_exchange_t *ex
 {
     const char *expected = zk_http_header(exchange, "X-Console-Login");
     const zk_console_visitor_t *visitor;
+    const char *error;
     bool is_same;
 
     if (expected == NULL)
         return true;
     zk_console_lock(console);
     visitor = find_login(console, exchange);
+    if (visitor != NULL && zk_access_check(console->rules, exchange, visitor->scheme, &error) != 0)
+        visitor = NULL; /* as `me` reports it */
     is_same = zk_secret_equal(zk_str(expected), zk_str(visitor != NULL ? visitor->token : "none"));
     zk_console_unlock(console);
     if (!is_same)

@@ -347,7 +347,7 @@ def test_the_alerts_have_the_thresholds_of_the_server():
 
 
 def test_the_runbooks_exist():
-    messages = [text for path in Path(ROOT, 'src').glob('*/health*.[ch]')
+    messages = [text for path in Path(ROOT, 'src').rglob('health*.[ch]')
                 for text in re.findall(r'".*?"', path.read_text())]
     assert pages(' '.join([*messages, *ALERTS.values()])) <= {path.name for path in Path(ROOT, 'docs').iterdir()}
 

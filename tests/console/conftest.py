@@ -6,6 +6,8 @@ from console import content
 from console.browser import Browser
 from harness import wire as w
 from harness.client import Client
+from harness.server import Server
+from harness.web import with_admin
 
 
 @pytest.fixture(scope='module')
@@ -23,6 +25,15 @@ def ensemble(ours):
 @pytest.fixture
 def server(ensemble):
     return ensemble[1]
+
+
+@pytest.fixture
+def alone(ours):
+    """A standalone server with the znode /a."""
+    server = with_admin(Server(ours, {'admin.console.write': 'true'}, env={'TZ': 'UTC'})).start()
+    with Client(server) as client:
+        client.create('/a', b'first')
+    return server
 
 
 @pytest.fixture(scope='module')

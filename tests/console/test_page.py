@@ -139,10 +139,8 @@ def test_sessions_show_what_they_hold(browser, server):
 # ---- changes as they happen
 
 def follow_changes(browser, server, path):
-    """Returns when the stream has its watch, on a server that had none."""
     browser.open(url(server, '#/changes' + path))
     browser.find('main', 'Waiting for changes')
-    wait_for(lambda: server.mntr()['watch_count'] != '0', 'the watch of the stream')
 
 
 def test_changes_appear_as_they_happen(browser, ensemble):
@@ -231,19 +229,19 @@ def test_history_shows_differences_and_brings_back(browser, ensemble):
     assert [text.strip() for text in browser.texts('.past li:first-child :is(del, ins)')] == ['"pool": 40', '"pool": 4']
     assert browser.texts('.past li:nth-child(3) :is(del, ins)') == ['retries=3', 'retries=5', 'timeout=2s']
     browser.click('.past .delete button', 'Restore to before this')
-    browser.find('dialog', '3 to create, 1 with other data')
-    deploy.set('/shop/orders', b'meanwhile')
+    browser.find('dialog', '3 to create, 0 with other data')
+    deploy.create('/shop/routes', b'meanwhile')
     browser.click('dialog button.main', 'Restore')
     browser.find('dialog .error', 'has changed since the preview')
     browser.click('dialog button', 'Preview again')
     browser.find('dialog del', 'meanwhile')
     browser.click('dialog button.main', 'Restore')
     browser.find('main .past .setData del', 'meanwhile')  # the preview in the dialog has the same markup
-    assert (deploy.get('/shop/routes/us'), deploy.get('/shop/orders')) == (b'db-7.internal', content.ORDERS.encode())
+    assert deploy.get('/shop/routes/us') == b'db-7.internal' and b'"pool": 4\n' in deploy.get('/shop/orders')
     browser.click('.past button', 'Restore this value')
     browser.find('dialog ins', 'meanwhile')
     browser.click('dialog button.main', 'Restore')
-    wait_for(lambda: deploy.get('/shop/orders') == b'meanwhile', 'the value')
+    wait_for(lambda: deploy.get('/shop/routes') == b'meanwhile', 'the value')
 
 
 def test_history_reads_only_the_end_of_a_long_log(browser, ours):

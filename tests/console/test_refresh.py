@@ -7,6 +7,7 @@ import pytest
 
 from console import content, incidents
 from console.content import Visitor, url
+from console.steps import focus, focused, open_as_super, soon
 from harness import wire as w
 from harness.client import Client
 from harness.server import SUPER_AUTH, Server
@@ -18,39 +19,6 @@ VIEWS = [('', '.status', 'standalone'), ('tree/a', '.value', 'first'), ('history
          ('sessions', '.all', 'digest:super'), ('changes/a', 'main', 'Waiting for'), ('settings', '.settings', 'line')]
 HIDE = 'Object.defineProperty(document, "hidden", {value: true, configurable: true})'
 TICKS = 'const done = arguments[0]; let left = 4; setInterval(() => --left || done(), 250)'
-
-
-@pytest.fixture
-def alone(ours):
-    """A standalone server with the znode /a."""
-    server = with_admin(Server(ours, {'admin.console.write': 'true'}, env={'TZ': 'UTC'})).start()
-    with Client(server) as client:
-        client.create('/a', b'first')
-    return server
-
-
-def open_as_super(browser, server, view):
-    browser.open(url(server, '#/settings'))
-    browser.log_in(*SUPER_AUTH.decode().split(':'))
-    browser.open(url(server, '#/' + view))
-
-
-def soon(browser, selector, text=None, is_there=True):
-    """Waits for an element with TEXT to appear or disappear, while the page's clock runs faster."""
-    def has_happened():
-        browser.skip(500)
-        return any(text is None or text in one for one in browser.texts(selector)) == is_there
-
-    browser.until(has_happened, '%s%s with %r' % ('' if is_there else 'no ', selector, text))
-
-
-def focus(browser, selector, text=None):
-    browser.until(lambda: browser.driver.execute_script('arguments[0].focus(); return document.activeElement == '
-                                                        'arguments[0]', browser.find(selector, text)), 'the focus')
-
-
-def focused(browser):
-    return browser.driver.execute_script('const e = document.activeElement; return e.ariaLabel ?? e.textContent')
 
 
 def requests_after(browser, ms):

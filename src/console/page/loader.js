@@ -161,6 +161,7 @@ function tick() {
 }
 
 function reloadAll() {
+    heartbeat?.reload();
     for (const one of sources) one.reload();
 }
 
@@ -192,10 +193,7 @@ function showState() {
 main.addEventListener("pointermove", (event) => {
     if (event.target.closest("a, button")) aimedAt = performance.now();
 });
-document.getElementById("refresh").addEventListener("click", () => {
-    heartbeat?.reload();
-    reloadAll();
-});
+document.getElementById("refresh").addEventListener("click", reloadAll);
 api.onLogin(reloadAll); // ACLs may allow more, or less
 api.onWrite(() => {
     for (const one of sources) if (one.options.everyMs && !one.isPaused) one.reload();

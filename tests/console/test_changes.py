@@ -1,0 +1,117 @@
+"""Tests in a browser that the view Changes shows every change, or marks the gap."""
+
+import contextlib
+import itertools
+import threading
+
+import pytest
+
+from console import content
+from console.content import url
+from console.steps import open_as_super
+from harness import cleanup, options
+from harness import wire as w
+from harness.client import Client
+from harness.waiting import wait_for
+
+ROWS = 'return Array.from(document.querySelectorAll(".changes li"), (row) => row.querySelector("a")?.innerText ?? "gap")'
+
+
+def rows(browser):
+    """The paths and gaps, the oldest first."""
+    return browser.driver.execute_script(ROWS)[::-1]
+
+
+class Writer:
+    """Creates /x/0, /x/1 and so on, through any member that serves."""
+
+    def __init__(self, ensemble):
+        self.count, self.stop = 0, threading.Event()
+        self.thread = threading.Thread(target=self._write, args=(ensemble,), daemon=True)
+        self.thread.start()
+        cleanup.at_end(self.stop.set)
+
+    def _write(self, ensemble):
+        for member in itertools.cycle(ensemble):
+            try:
+                with contextlib.closing(w.Conn(member.port, 2, member.host)) as conn:
+                    conn.handshake()
+                    while not self.stop.wait(0.1):
+                        if conn.call(1, w.CREATE, w.create('/x/%d' % self.count)).err in (w.OK, w.NODE_EXISTS):
+                            self.count += 1
+            except (OSError, AttributeError):  # the member is down, or has closed the connection
+                pass
+            if self.stop.wait(0.05):
+                return
+
+    def await_more(self, count=2):
+        wanted = self.count + count
+        wait_for(lambda: self.count >= wanted, 'more writes')
+
+
+@pytest.mark.parametrize('has_feed', [True, False], ids=['feed', 'watch'])
+def test_restarts_hide_no_change(browser, ours, has_feed):
+    ensemble = content.consoles([ours] * 3, {'feed.enabled': str(has_feed).lower()})
+    own, seen = browser.expect_outage(ensemble[1]), []
+    Client(own).create('/x')
+    browser.open(url(own, '#/changes/x'))
+    browser.find('main', 'Waiting for changes')
+    writer = Writer(ensemble)
+
+    def catch_up():
+        """Adds the new rows to SEEN, because the page keeps only the last ones."""
+        writer.await_more()
+        wanted = writer.count
+        now = browser.until(lambda: any(row != 'gap' and int(row[3:]) >= wanted for row in rows(browser)) and rows(browser),
+                            'a new change')
+        seen.extend(now[now.index(seen[-1]) + 1:] if seen else now)
+        while seen[-1] == 'gap':
+            seen.pop()
+
+    for turn in range(options.size(2, 10)):
+        for member in (own, ensemble[2 + turn % 2]):
+            catch_up()
+            member.kill() if turn % 2 == 0 else member.stop()
+            writer.await_more()
+            member.start()
+            ensemble.settle()
+    catch_up()
+    if has_feed:
+        assert seen == ['/x/%d' % number for number in range(len(seen))]
+    else:
+        assert seen.count('gap') >= options.size(2, 10)
+        assert all('gap' in pair or int(pair[1][3:]) == int(pair[0][3:]) + 1 for pair in zip(['/x/-1'] + seen, seen))
+
+
+def test_a_login_reopens_the_stream_and_a_logout_empties_the_list(browser, alone):
+    alice = Client(alone).authenticate(b'alice:wonder')
+    browser.open(url(alone, '#/changes/'))
+    browser.find('main', 'Waiting for changes')
+    browser.log_in()
+    browser.find('.gap', 'the login has changed')
+    alice.create('/mine', acl=w.CREATOR_ACL)
+    browser.find('.changes', '/mine')
+    browser.click('#login', 'Log out')
+    browser.until(lambda: rows(browser) == [], 'an empty list')
+
+
+def test_the_end_of_the_login_that_read_the_feed_is_a_gap(browser, alone):
+    open_as_super(browser, browser.expect_outage(alone), 'changes/')
+    browser.find('main', 'Waiting for changes')
+    alone.stop()
+    client = Client(alone.start())
+    browser.find('.gap', 'the login has changed')
+    client.create('/after')
+    browser.until(lambda: rows(browser) == ['gap', '/after'], 'the gap and the change')
+
+
+def test_the_list_survives_another_view(browser, alone):
+    client = Client(alone)
+    open_as_super(browser, alone, 'changes/')
+    browser.find('main', 'Waiting for changes')
+    client.create('/one')
+    browser.click('.changes a', '/one')
+    browser.find('h1.path', 'one')
+    client.create('/two')
+    browser.driver.back()
+    browser.until(lambda: rows(browser) == ['/one', '/two'], 'both changes')
