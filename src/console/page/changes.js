@@ -95,13 +95,17 @@ export function open(main, path) {
     const { form, input } = pathForm("changes", "Follow");
     const state = h("p", { role: "status" });
     const list = h("div", {});
-    const show = () => { state.textContent = log.describe(); };
     let source = null;
+    let outage = null; // keeps the view stale until another source follows
+    const show = () => {
+        outage = null;
+        state.textContent = log.describe();
+    };
     main.append(h("h1", {}, "Changes as they happen"), h("section", { class: "card" }, form, state, list));
 
     function use(options) {
         source?.close();
-        source = loader.source({ show, ...options });
+        source = Object.assign(loader.source({ show, ...options }), outage);
         source.reload();
     }
 
@@ -119,6 +123,10 @@ export function open(main, path) {
             log.add(event);
             show();
         };
+        const ended = (failure) => {
+            outage = { failure, readAt: (source.readAt = Date.now()) };
+            source.interrupt(failure);
+        };
         let hasOpened = false;
         use({
             isLive: true,
@@ -128,7 +136,7 @@ export function open(main, path) {
                     return;
                 }
                 try {
-                    await api.stream("live", { path }, { change }, { signal, ended: (refusal) => source.interrupt(refusal) });
+                    await api.stream("live", { path }, { change }, { signal, ended });
                 } catch (refusal) {
                     await get("children", { path, limit: 1 }); // EventSource does not tell why it failed
                     throw refusal;
