@@ -48,6 +48,8 @@ void zk_export_write(zk_buffer_t *out, const zk_export_line_t *line)
     case ZK_CLI_LINE_LAST:
         zk_json_bool(&json, "end", true);
         zk_json_integer(&json, "znodes", line->znodes);
+        if (line->left_out > 0)
+            zk_json_integer(&json, "leftOut", line->left_out);
         break;
     }
     zk_json_end_line(&json);
@@ -65,6 +67,7 @@ static const struct {
                {"root", ZK_CLI_LINE_FIRST, JSON_STRING},
                {"end", ZK_CLI_LINE_LAST, JSON_TRUE},
                {"znodes", ZK_CLI_LINE_LAST, JSON_INTEGER},
+               {"leftOut", ZK_CLI_LINE_LAST, JSON_INTEGER},
                {"path", ZK_CLI_LINE_ZNODE, JSON_STRING},
                {"kind", ZK_CLI_LINE_ZNODE, JSON_STRING},
                {"ttlMs", ZK_CLI_LINE_ZNODE, JSON_INTEGER},
@@ -211,6 +214,7 @@ static bool read_line(zk_export_line_t *line, json_t *json, zk_arena_t *arena, z
             return false;
     if (line->type == ZK_CLI_LINE_ZNODE)
         return read_znode(line, json, arena, note);
+    line->left_out = json_integer_value(json_object_get(json, "leftOut"));
     if (line->type == ZK_CLI_LINE_LAST)
         return json_object_get(json, "znodes") != NULL
                    ? read_number(&line->znodes, json, "znodes", 0, INT64_MAX / 32, note)

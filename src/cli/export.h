@@ -13,6 +13,7 @@
  *   data          text; null; or instead dataBase64: see print.h
  *   acl           at least one entry; if it is missing, a new znode gets the ACL of its parent
  *   nextSequence  the number that the next sequential child gets, where it is not 0
+ *   leftOut       in the last line, the number of subtrees that could not be read, where it is not 0
  *
  * The first line may be missing in a file made by hand, and then the last may, too; if there is a
  * first line, a missing last one means that the file is incomplete.
@@ -40,6 +41,7 @@ typedef struct zk_export_line {
     zk_cli_line_t type;
     zk_str_t root;  /* of the first line */
     int64_t znodes; /* of the last line */
+    int64_t left_out; /* the same: the subtrees that export -k could not read */
     zk_str_t path;  /* this and the following fields are of a znode; NUL-terminated */
     zk_cli_kind_t kind;
     int64_t ttl_ms;

@@ -16,7 +16,8 @@ enum {
     IMPOSSIBLE_VERSION = -2,
     HEADER_BYTES = 8,       /* of a request */
     MULTI_HEADER_BYTES = 9, /* of an operation */
-    SLACK_BYTES = 4096      /* a transaction is a little longer than its request */
+    SLACK_BYTES = 4096,     /* a transaction is a little longer than its request */
+    IDENTITIES_BYTES = 1024 /* by which the server may replace an ACL entry of the scheme auth */
 };
 
 /* An operation that waits for its response.  In `sent`, each is followed by its path. */
@@ -25,11 +26,6 @@ typedef struct sent_operation {
     int64_t item;
     size_t path_size;
 } sent_operation_t;
-
-static zk_str_t text_of(const zk_buffer_t *buffer)
-{
-    return zk_str_n((const char *)zk_buffer_bytes(buffer), zk_buffer_size(buffer));
-}
 
 /* ---- responses ---- */
 
@@ -93,7 +89,7 @@ static zk_str_t absolute(zk_batch_t *batch, zk_str_t path, const char *child)
     if (path.length > 1 || (*batch->chroot == '\0' && *child == '\0'))
         zk_buffer_append(&batch->path, path.data, zk_str_size(path));
     zk_buffer_append(&batch->path, child, strlen(child));
-    return text_of(&batch->path);
+    return zk_buffer_str(&batch->path);
 }
 
 /* A single operation is sent without a multi, which would make it longer. */
@@ -114,10 +110,10 @@ void zk_batch_send(zk_batch_t *batch)
     }
     zk_buffer_append(&batch->sent, zk_buffer_bytes(&batch->collected), zk_buffer_size(&batch->collected));
     pipeline->baton = batch;
-    zk_pipeline_send_raw(pipeline, opcode, text_of(&batch->body), on_written, batch->count);
+    zk_pipeline_send_raw(pipeline, opcode, zk_buffer_str(&batch->body), on_written, batch->count);
     zk_buffer_clear(&batch->body);
     zk_buffer_clear(&batch->collected);
-    batch->count = 0;
+    batch->count = batch->bytes = 0;
 }
 
 bool zk_batch_finish(zk_batch_t *batch)
@@ -167,7 +163,11 @@ static void encode(zk_batch_t *batch, int32_t opcode, const zk_record_desc_t *de
 /* Add the COUNT operations that were encoded last to one request.  The first is reported as ACTION. */
 static bool collect(zk_batch_t *batch, const zk_batch_change_t *change, zk_batch_action_t action, size_t count)
 {
-    if (zk_buffer_size(&batch->body) + zk_buffer_size(&batch->operation) + SLACK_BYTES > batch->bytes_max ||
+    size_t bytes = zk_buffer_size(&batch->operation);
+
+    for (int32_t i = 0; change->action == ZK_BATCH_CREATE && i < change->acl.count; i++)
+        bytes += zk_str_equal_c(change->acl.items[i].id.scheme, "auth") ? IDENTITIES_BYTES : 0;
+    if (batch->bytes + bytes + SLACK_BYTES > batch->bytes_max ||
         (batch->changes_max > 0 && batch->count >= batch->changes_max)) {
         batch->is_too_large |= batch->is_single;
         if (!batch->is_single)
@@ -179,6 +179,7 @@ static bool collect(zk_batch_t *batch, const zk_batch_change_t *change, zk_batch
     for (size_t i = 0; i < count; i++)
         expect(&batch->collected, change, i == 0 ? action : ZK_BATCH_ACTIONS);
     batch->count += count;
+    batch->bytes += bytes;
     return true;
 }
 

@@ -48,7 +48,7 @@ typedef struct zk_batch {
 
     zk_buffer_t body, operation, path;
     zk_buffer_t collected, sent; /* lists of the operations in `body`, and of those in flight */
-    size_t count;                /* of the former */
+    size_t count, bytes;         /* of the former, in their transaction */
 } zk_batch_t;
 
 /* Returns false after a failure. */

@@ -182,3 +182,8 @@ def test_the_password_change_of_the_manual_keeps_the_application_working(ours, b
     after = {path: acl.replace(BOB, NEW_BOB) for path, acl in {**before, '@/meanwhile': BOB + ':cdrwa'}.items()}
     assert ({path: sorted(acl.split(',')) for path, acl in acls(cli, user='super:root').items()} ==
             {path: sorted(acl.split(',')) for path, acl in after.items()})
+
+
+def test_a_mistyped_identity_to_imitate_is_an_error(cli):
+    cli.run('create', cli.root, 'x')
+    assert 'no ACL has' in cli.run('setAcl', '-R', '--add', 'ip:10.0.0.1:r', '--like', 'digest:bob:typo', cli.root, code=1)[1]

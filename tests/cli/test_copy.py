@@ -61,12 +61,17 @@ def test_a_move_that_needs_two_requests_is_rejected(cli, client, size):
     assert client.children(cli.root) == ['from']
 
 
-@pytest.mark.parametrize('opcode, body', [(w.SET_DATA, lambda path: w.set_data(path, b'theirs')),
-                                          (w.CREATE, lambda path: w.create(path + '/theirs'))], ids=['set', 'create'])
-def test_a_concurrent_write_rejects_a_move(cli, client, opcode, body):
+WRITES = {'set': lambda client, path: client.set(path, b'theirs'),
+          'child': lambda client, path: client.create(path + '/theirs'),
+          'acl': lambda client, path: client.do(w.SET_ACL, w.set_acl(path, LOCAL)),
+          'recreate': lambda client, path: client.delete(path) or client.create(path, b'theirs')}
+
+
+@pytest.mark.parametrize('write', WRITES.values(), ids=WRITES)
+def test_a_concurrent_write_rejects_a_move(cli, client, write):
     def write_after_the_read(position, data):
         if b'compared' in data:
-            client.do(opcode, body(cli.root + '/from/a'))
+            write(client, cli.root + '/from/a')
         return data
 
     done = run(cli.program, '-server', Relay(cli.server.port, write_after_the_read).address, 'mv', cli.root + '/from',

@@ -68,6 +68,22 @@ def test_every_awkward_name_and_value_returns(cli, client):
     assert os.listdir(cli.folder) == ['config']
 
 
+def test_a_hidden_file_in_an_obsolete_directory_changes_nothing(cli, client, folder):
+    (folder / 'none/.swp').touch()
+    before = files_in(folder)
+    for path in ('/limit', '/none'):
+        client.delete(cli.root + path)
+    assert "remove '.swp'" in cli.run('export', cli.root, folder, code=1)[1]
+    assert files_in(folder) == before
+
+
+def test_a_missing_value_file_erases_a_value_only_when_pruning(cli, client, folder):
+    (folder / 'db/_value').unlink()
+    for option, value in (('-o', b'own'), ('--prune', None)):
+        cli.run('import', option, folder, cli.root)
+        assert client.get(cli.root + '/db') == value
+
+
 def test_other_files_are_not_replaced(cli, client):
     cli.write('precious', b'mine')
     assert 'no export has written' in cli.run('export', cli.root, cli.folder, code=1)[1]

@@ -119,6 +119,44 @@ def test_acls_are_kept_or_inherited_unless_asked(cli, client):
     assert [znode.acl for znode in read_tree(client, cli.root).values()] == [list(w.OPEN_ACL), LOCAL, LOCAL]
 
 
+@pytest.mark.parametrize('option', ['-o', '-s'])
+def test_an_open_file_does_not_open_a_protected_subtree(cli, client, option):
+    client.create(cli.root, b'', LOCAL)
+    narrow = [{'scheme': 'ip', 'id': '127.0.0.1', 'perms': 'r'}]
+    cli.run('import', option, cli.write('input', *(line_of(cli.root + path, b'', acl=OPEN) for path in ('', '/a', '/a/b')),
+                                        line_of(cli.root + '/a/c', b'', acl=narrow)))
+    assert [znode.acl for znode in read_tree(client, cli.root).values()] == [LOCAL] * 3 + [[(w.READ, 'ip', '127.0.0.1')]]
+
+
+def test_a_hidden_hash_is_not_taken_for_the_wanted_one(cli, client):
+    client.create(cli.root, b'', NO_ADMIN)
+    acl = [{'scheme': 'digest', 'id': 'ops:other', 'perms': 'cdrwa'}, dict(OPEN[0], perms='cdrw')]
+    cli.run('-q', 'import', '--set-acls', file_of(cli, {'': b''}, acl=acl), code=NO_RIGHTS)
+
+
+def test_expanded_auth_entries_do_not_overfill_a_transaction(build, kind):
+    server = Server(kind).start()
+    cli, login = Subtree(build.cli, server), 'u' * 200 + ':secret'
+    file = file_of(cli, dict.fromkeys(['', *('/%d' % number for number in range(12000))], b''))
+    cli.run('-q', '--auth', cli.write('login', login.encode()), 'import', '--default-acl', 'auth::cdrwa', file)
+    server.kill()
+    assert Client(server.start()).authenticate(login.encode()).exists(cli.root).children == 12000
+
+
+def test_pruning_rejects_a_file_with_omissions(cli, client):
+    create_all(client, cli.root, {'': b'', '/a': b''})
+    client.create(cli.root + '/hidden', b'', NO_ADMIN)
+    cli.run('export', '-k', cli.root, cli.path('e'), code=1)
+    assert 'left out' in cli.run('import', '--prune', cli.path('e'), code=1)[1]
+    cli.run('import', '-o', cli.path('e'))
+    cli.run('-q', 'export', '-k', cli.root, cli.path('directory/'), code=2)
+
+
+def test_an_ephemeral_is_not_overwritten_unasked(cli, client):
+    client.create(cli.root, b'theirs', flags=w.EPHEMERAL)
+    assert 'is an ephemeral' in cli.run('import', '-o', file_of(cli, {'': b'mine'}), code=1)[1]
+
+
 def test_an_acl_with_hidden_hashes_is_not_inherited(cli, client):
     client.create(cli.root, b'old', NO_ADMIN)
     file = file_of(cli, {'': b'new', '/a': b''})

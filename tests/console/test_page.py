@@ -237,7 +237,7 @@ def test_history_shows_differences_and_brings_back(browser, ensemble):
     browser.find('dialog del', 'meanwhile')
     browser.click('dialog button.main', 'Restore')
     browser.find('main .past .setData del', 'meanwhile')  # the preview in the dialog has the same markup
-    assert deploy.get('/shop/routes/us') == b'db-7.internal' and b'"pool": 4\n' in deploy.get('/shop/orders')
+    assert deploy.get('/shop/routes/us') == b'db-7.internal' and b'"pool": 4}' in deploy.get('/shop/orders')
     browser.click('.past button', 'Restore this value')
     browser.find('dialog ins', 'meanwhile')
     browser.click('dialog button.main', 'Restore')

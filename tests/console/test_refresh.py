@@ -10,9 +10,7 @@ from console.content import Visitor, url
 from console.steps import focus, focused, open_as_super, soon
 from harness import wire as w
 from harness.client import Client
-from harness.server import SUPER_AUTH, Server
 from harness.waiting import wait_for
-from harness.web import with_admin
 
 VIEWS = [('', '.status', 'standalone'), ('tree/a', '.value', 'first'), ('history/a', '.past', 'first'),
          ('top', '.facts', 'Requests/s'), ('sizes/', '.survey', '/a'), ('locks/', 'main', 'Nobody holds'),

@@ -25,9 +25,8 @@ static bool take_znode(void *baton, const zk_export_line_t *line, const zk_stat_
         return false;
     }
     if (copy->removals != NULL) {
-        APR_ARRAY_PUSH(copy->removals, zk_batch_change_t) =
-            (zk_batch_change_t){.action = ZK_BATCH_DELETE, .version = stat->version,
-                                .path = zk_str(apr_pstrdup(shell->scratch, line->path.data))};
+        APR_ARRAY_PUSH(copy->removals, zk_import_removal_t) =
+            (zk_import_removal_t){zk_str(apr_pstrdup(shell->scratch, line->path.data)), *stat};
         copy->bytes += zk_str_size(line->path) + zk_str_size(line->data);
         if (copy->bytes > zk_cli_request_bytes_max(shell)) {
             zk_import_reject(import, 0, ZK_IMPORT_MOVE_TOO_LARGE);
@@ -62,7 +61,7 @@ static int copy_subtree(zk_shell_t *shell, const zk_arguments_t *arguments, bool
     if (moves && zk_cli_is_below(zk_str(to), zk_str(from)))
         return zk_cli_refuse(shell, "mv: a subtree cannot be moved into itself");
     if (moves)
-        copy.import.removals = copy.removals = apr_array_make(shell->scratch, 16, sizeof(zk_batch_change_t));
+        copy.import.removals = copy.removals = apr_array_make(shell->scratch, 16, sizeof(zk_import_removal_t));
     is_read = zk_export_walk(&walk, take_znode, &copy);
     zk_buffer_free(&copy.line);
     zk_cli_lines_rewind(&copy.import.lines);

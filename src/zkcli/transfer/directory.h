@@ -24,8 +24,6 @@ bool zk_cli_decode_name(zk_buffer_t *out, const char *file);
 
 /* ---- directory_read.c ---- */
 
-bool zk_cli_is_directory(const char *path, apr_pool_t *scratch);
-
 /* The type of PATH itself, also if it is a link. */
 apr_status_t zk_cli_file_type(apr_filetype_e *type, const char *path, apr_pool_t *scratch, zk_note_t *note);
 

@@ -15,13 +15,6 @@ typedef struct directory_reader {
     zk_note_t *note;
 } directory_reader_t;
 
-bool zk_cli_is_directory(const char *path, apr_pool_t *scratch)
-{
-    apr_finfo_t info;
-
-    return apr_stat(&info, path, APR_FINFO_TYPE, scratch) == APR_SUCCESS && info.filetype == APR_DIR;
-}
-
 apr_status_t zk_cli_file_type(apr_filetype_e *type, const char *path, apr_pool_t *scratch, zk_note_t *note)
 {
     apr_finfo_t info;

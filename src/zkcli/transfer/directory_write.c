@@ -102,17 +102,17 @@ static bool is_ours(const char *name)
     return name[0] != '.' || strcmp(name, PLACEHOLDER) == 0;
 }
 
-static apr_status_t merge(const char *from, const char *to, apr_pool_t *pool, zk_note_t *note);
+static apr_status_t merge(const char *from, const char *to, bool is_trial, apr_pool_t *pool, zk_note_t *note);
 
 /* Remove PATH, which may be missing.  A directory with another program's files is an error. */
-static apr_status_t remove_entry(const char *path, apr_pool_t *pool, zk_note_t *note)
+static apr_status_t remove_entry(const char *path, bool is_trial, apr_pool_t *pool, zk_note_t *note)
 {
     apr_filetype_e type;
     apr_status_t rv = zk_cli_file_type(&type, path, pool, note);
 
     if (rv == APR_SUCCESS && type == APR_DIR)
-        rv = merge(NULL, path, pool, note);
-    if (rv != APR_SUCCESS || type == APR_NOFILE)
+        rv = merge(NULL, path, is_trial, pool, note);
+    if (rv != APR_SUCCESS || type == APR_NOFILE || is_trial)
         return rv;
     rv = type == APR_DIR ? apr_dir_remove(path, pool) : zk_file_remove(path, pool);
     if (rv != APR_SUCCESS && type == APR_LNK) /* Windows: a link to a directory */
@@ -120,7 +120,7 @@ static apr_status_t remove_entry(const char *path, apr_pool_t *pool, zk_note_t *
     return rv == APR_SUCCESS ? rv : zk_note(note, rv, "cannot remove '%s'", path);
 }
 
-static apr_status_t move_entry(const char *from, const char *to, apr_pool_t *pool, zk_note_t *note)
+static apr_status_t move_entry(const char *from, const char *to, bool is_trial, apr_pool_t *pool, zk_note_t *note)
 {
     apr_filetype_e new_type, old_type = APR_NOFILE;
     apr_status_t rv = zk_cli_file_type(&new_type, from, pool, note);
@@ -128,17 +128,17 @@ static apr_status_t move_entry(const char *from, const char *to, apr_pool_t *poo
     if (rv == APR_SUCCESS)
         rv = zk_cli_file_type(&old_type, to, pool, note);
     if (rv == APR_SUCCESS && new_type == APR_DIR && old_type == APR_DIR)
-        return merge(from, to, pool, note);
+        return merge(from, to, is_trial, pool, note);
     if (rv == APR_SUCCESS && new_type != old_type)
-        rv = remove_entry(to, pool, note);
-    if (rv == APR_SUCCESS && (rv = apr_file_rename(from, to, pool)) != APR_SUCCESS)
+        rv = remove_entry(to, is_trial, pool, note);
+    if (rv == APR_SUCCESS && !is_trial && (rv = apr_file_rename(from, to, pool)) != APR_SUCCESS)
         zk_note(note, rv, "cannot write '%s'", to);
     return rv;
 }
 
 /* Give the directory TO the entries of FROM, or none if that is NULL.  Old names go first, because a new one may differ
- * from them only in case. */
-static apr_status_t merge(const char *from, const char *to, apr_pool_t *pool, zk_note_t *note)
+ * from them only in case.  A trial changes nothing, and finds the files that are in the way. */
+static apr_status_t merge(const char *from, const char *to, bool is_trial, apr_pool_t *pool, zk_note_t *note)
 {
     static const char *const none[] = {NULL};
     const char *const *fresh = none, *const *old = none;
@@ -151,12 +151,14 @@ static apr_status_t merge(const char *from, const char *to, apr_pool_t *pool, zk
     for (const char *const *next = fresh; rv == APR_SUCCESS && *old != NULL; old++, apr_pool_clear(scratch)) {
         while (*next != NULL && strcmp(*next, *old) < 0)
             next++;
-        if (is_ours(*old) && (*next == NULL || strcmp(*next, *old) != 0))
-            rv = remove_entry(apr_pstrcat(scratch, to, "/", *old, NULL), scratch, note);
+        if (from == NULL && !is_ours(*old))
+            rv = zk_note(note, APR_EGENERAL, "the directory '%s' is no longer needed; remove '%s' from it", to, *old);
+        else if (is_ours(*old) && (*next == NULL || strcmp(*next, *old) != 0))
+            rv = remove_entry(apr_pstrcat(scratch, to, "/", *old, NULL), is_trial, scratch, note);
     }
     for (; rv == APR_SUCCESS && *fresh != NULL; fresh++, apr_pool_clear(scratch))
         rv = move_entry(apr_pstrcat(scratch, from, "/", *fresh, NULL), apr_pstrcat(scratch, to, "/", *fresh, NULL),
-                        scratch, note);
+                        is_trial, scratch, note);
     apr_pool_destroy(scratch);
     return rv;
 }
@@ -193,7 +195,7 @@ int zk_cli_directory_write(zk_export_walk_t *walk, const char *path)
     apr_pool_create_ex(&writer.pool, pool, zk_pool_abort, NULL);
     writer.rv = prepare(path, &is_new, pool, &writer.note);
     if (writer.rv == APR_SUCCESS)
-        writer.rv = remove_entry(writer.staging, pool, &writer.note);
+        writer.rv = remove_entry(writer.staging, false, pool, &writer.note);
     if (writer.rv == APR_SUCCESS)
         is_whole = zk_export_walk(walk, take_znode, &writer) && writer.path.data != NULL;
     if (is_whole)
@@ -201,9 +203,9 @@ int zk_cli_directory_write(zk_export_walk_t *walk, const char *path)
     if (is_whole && writer.rv == APR_SUCCESS)
         writer.rv = zk_file_write(apr_pstrcat(pool, path, "/" ZK_CLI_EXPORT_MARKER, NULL), zk_str(marker),
                                   ZK_FILE_UNSYNCED, pool, &writer.note);
-    if (is_whole && writer.rv == APR_SUCCESS)
-        writer.rv = merge(writer.staging, path, pool, &writer.note);
-    (void)remove_entry(writer.staging, pool, NULL);
+    for (int is_trial = 1; is_trial >= 0 && is_whole && writer.rv == APR_SUCCESS; is_trial--)
+        writer.rv = merge(writer.staging, path, is_trial, pool, &writer.note);
+    (void)remove_entry(writer.staging, false, pool, NULL);
     if (is_new)
         (void)apr_dir_remove(path, pool); /* fails unless it is empty */
     if (writer.rv != APR_SUCCESS)

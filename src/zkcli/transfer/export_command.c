@@ -8,6 +8,7 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/plat.h"
 #include "base/file_in_use.h"
 #include "zkcli/commands.h"
@@ -102,7 +103,8 @@ static int write_file(zk_export_walk_t *walk, const char *name)
     zk_export_write(&export.lines, &(zk_export_line_t){.type = ZK_CLI_LINE_FIRST, .root = zk_str(walk->root)});
     is_whole = open_file(shell, &export) && zk_export_walk(walk, take_znode, &export);
     if (is_whole) {
-        zk_export_write(&export.lines, &(zk_export_line_t){.type = ZK_CLI_LINE_LAST, .znodes = walk->znodes});
+        zk_export_write(&export.lines, &(zk_export_line_t){.type = ZK_CLI_LINE_LAST, .znodes = walk->znodes,
+                                                           .left_out = walk->left_out});
         write_lines(shell, &export, 0);
     }
     close_file(&export, is_whole);
@@ -122,7 +124,9 @@ int zk_cli_run_export(zk_shell_t *shell, const zk_arguments_t *arguments)
     if (!zk_cli_path_is_valid(shell, walk.root, false))
         return ZK_CLI_FAILED;
     walk.keeps_going = zk_arguments_has(arguments, "k");
-    walk.only_values = *last == '/' || *last == '\\' || (name != NULL && zk_cli_is_directory(name, shell->scratch));
+    walk.only_values = *last == '/' || *last == '\\' || (name != NULL && zk_file_is_dir(name, shell->scratch));
+    if (walk.only_values && walk.keeps_going)
+        return zk_cli_refuse(shell, "export: -k needs a file, because a directory cannot record what was left out");
     exit_code = walk.only_values ? zk_cli_directory_write(&walk, name) : write_file(&walk, name);
     if (exit_code != ZK_CLI_OK)
         return exit_code;

@@ -94,6 +94,35 @@ static void prune(zk_import_t *import)
         zk_import_reject(import, 0, "the changes cannot be printed");
 }
 
+static void on_source_read(void *baton, size_t item, int32_t code, zk_str_t body)
+{
+    zk_import_t *import = baton;
+    const zk_import_removal_t *removal = &APR_ARRAY_IDX(import->removals, item, zk_import_removal_t);
+    zk_reader_t reader = zk_reader(body.data, zk_str_size(body));
+    zk_stat_t now;
+
+    if (code != ZK_CODE_OK || !zk_record_decode(&zk_record_stat, &now, &reader, NULL) ||
+        now.mzxid != removal->stat.mzxid || now.aversion != removal->stat.aversion)
+        zk_import_fail(import, 0, code == ZK_CODE_OK || code == ZK_CODE_NO_NODE ? ZK_CODE_BAD_VERSION : code,
+                       removal->path);
+}
+
+/* The version of a delete shows neither a new ACL nor a znode that was created again, so read the source once more. */
+static void remove_source(zk_import_t *import)
+{
+    zk_pipeline_t pipeline = {.channel = import->batch.pipeline.channel, .baton = import};
+
+    for (int i = import->removals->nelts - 1; i >= 0; i--) {
+        const zk_import_removal_t *removal = &APR_ARRAY_IDX(import->removals, i, zk_import_removal_t);
+        zk_exists_request_t request = {zk_client_path_absolute(import->batch.chroot, removal->path, import->arena), 0};
+
+        zk_pipeline_send(&pipeline, ZK_OP_EXISTS, &zk_record_exists_request, &request, on_source_read, (size_t)i);
+        delete_znode(import, &(zk_batch_change_t){.action = ZK_BATCH_DELETE, .path = removal->path,
+                                                  .version = removal->stat.version});
+    }
+    zk_pipeline_finish(&pipeline);
+}
+
 /* Send the request that is being collected if SENDS, and wait for all responses. */
 static bool await(zk_import_t *import, bool sends)
 {
@@ -165,8 +194,8 @@ static void run_pass(zk_import_t *import)
     zk_import_compare(import);
     if (goes_on(import) && import->prunes && import->has_root)
         prune(import);
-    for (int i = import->removals != NULL ? import->removals->nelts : 0; i > 0; i--)
-        delete_znode(import, &APR_ARRAY_IDX(import->removals, i - 1, zk_batch_change_t));
+    if (import->removals != NULL)
+        remove_source(import);
     if (!import->streams)
         find_request_limit(import);
     if (import->removals != NULL && import->batch.is_too_large)

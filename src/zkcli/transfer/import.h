@@ -24,6 +24,12 @@ typedef struct zk_import_change {
     zk_acl_vector_t old_acl;
 } zk_import_change_t;
 
+/* A znode that mv deletes, as it was read. */
+typedef struct zk_import_removal {
+    zk_str_t path;
+    zk_stat_t stat;
+} zk_import_removal_t;
+
 typedef struct zk_import {
     /* Set by the command. */
     zk_shell_t *shell;
@@ -38,7 +44,7 @@ typedef struct zk_import {
     bool only_checks, only_shows, as_json;
     int32_t gap_max;
     zk_acl_vector_t default_acl;        /* no entries: that of the parent */
-    const apr_array_header_t *removals; /* mv: the deletions for the same, single request, parents first; or NULL */
+    const apr_array_header_t *removals; /* of mv, parents first: deleted in the same, single request; or NULL */
 
     /* The position in the input. */
     const char *root; /* NULL before the first line */

@@ -2,6 +2,7 @@
 #include <string.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/plat.h"
 #include "zkcli/commands.h"
 #include "zkcli/print.h"
@@ -50,7 +51,7 @@ static bool open_input(zk_import_t *import, const char *file)
     apr_status_t rv;
 
     import->name = file != NULL ? file : "standard input";
-    import->is_generated = file != NULL && zk_cli_is_directory(file, shell->scratch);
+    import->is_generated = file != NULL && zk_file_is_dir(file, shell->scratch);
     if (held != NULL || (import->is_generated && import->target == NULL)) {
         zk_cli_refuse(shell, held == NULL ? "import: name the znode to which the directory is imported"
                                           : apr_psprintf(shell->scratch, "import: standard input holds %s; name a file",

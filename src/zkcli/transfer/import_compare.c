@@ -19,11 +19,18 @@
 #include "zkcli/tools.h"
 #include "zkcli/transfer/import.h"
 
-enum { GROUP_ZNODES_MAX = 500, GROUP_BYTES_MAX = 4 * 1024 * 1024, STEP_ZNODES = 100, EPHEMERAL_NOTES_MAX = 10 };
+enum {
+    GROUP_ZNODES_MAX = 500,
+    GROUP_BYTES_MAX = 4 * 1024 * 1024,
+    STEP_ZNODES = 100,
+    COUNTERS_MAX = 100000, /* that wait for the end of the input */
+    EPHEMERAL_NOTES_MAX = 10
+};
 
 /* What the children of a znode need to know about it.  Znodes with the same ACL share it. */
 typedef struct parent_state {
     bool is_missing;
+    bool is_closed;      /* the input would give everyone more permissions than it has */
     bool is_used;        /* by a create */
     zk_acl_vector_t acl; /* no entries: unknown */
 } parent_state_t;
@@ -67,9 +74,9 @@ bool zk_import_knows(const zk_import_t *import, zk_str_t path)
     return state_of(import, path) != NULL;
 }
 
-static parent_state_t *share_state(comparison_t *comparison, bool is_missing, zk_acl_vector_t acl)
+static parent_state_t *share_state(comparison_t *comparison, bool is_missing, bool is_closed, zk_acl_vector_t acl)
 {
-    zk_set_acl_request_t record = {zk_str(""), acl, is_missing};
+    zk_set_acl_request_t record = {zk_str(""), acl, 2 * is_closed + is_missing};
     zk_arena_t *arena = comparison->import->arena;
     parent_state_t *state;
     zk_reader_t reader;
@@ -77,14 +84,14 @@ static parent_state_t *share_state(comparison_t *comparison, bool is_missing, zk
 
     zk_buffer_clear(&comparison->encoded);
     zk_record_encode(&zk_record_set_acl_request, &record, &comparison->encoded);
-    key = zk_str_n((const char *)zk_buffer_bytes(&comparison->encoded), zk_buffer_size(&comparison->encoded));
+    key = zk_buffer_str(&comparison->encoded);
     state = zk_map_str_get(&comparison->states, key);
     if (state != NULL)
         return state;
     reader = zk_reader(zk_arena_copy(arena, key.data, zk_str_size(key)), zk_str_size(key));
     (void)zk_record_decode(&zk_record_set_acl_request, &record, &reader, arena);
     state = zk_arena_alloc(arena, sizeof(*state));
-    *state = (parent_state_t){is_missing, false, record.acl};
+    *state = (parent_state_t){is_missing, is_closed, false, record.acl};
     zk_map_str_set(&comparison->states, key, state);
     return state;
 }
@@ -112,7 +119,7 @@ static void on_acl(void *baton, size_t item, int32_t code, zk_str_t body)
 
     if (znode == NULL)
         return;
-    znode->change.old_acl = share_state(baton, false, response.acl)->acl;
+    znode->change.old_acl = share_state(baton, false, false, response.acl)->acl;
     znode->stat = response.stat;
 }
 
@@ -217,6 +224,20 @@ static void set_lacking(comparison_t *comparison, zk_str_t path, intptr_t number
         zk_map_str_remove(&comparison->counters, path);
 }
 
+static int32_t world_perms(const zk_acl_vector_t *acl)
+{
+    int32_t perms = 0;
+
+    for (int32_t i = 0; i < acl->count; i++)
+        perms |= zk_str_equal_c(acl->items[i].id.scheme, "world") ? acl->items[i].perms : 0;
+    return perms;
+}
+
+static bool is_more_open(const zk_acl_vector_t *acl, const zk_acl_vector_t *than)
+{
+    return (world_perms(acl) & ~world_perms(than)) != 0;
+}
+
 /* The next two functions return the state of ZNODE after its changes; NULL after a failure. */
 static parent_state_t *create_missing(comparison_t *comparison, compared_t *znode)
 {
@@ -224,7 +245,8 @@ static parent_state_t *create_missing(comparison_t *comparison, compared_t *znod
     zk_import_change_t *change = &znode->change;
     zk_str_t path = change->write.path, above = zk_cli_parent_of(path);
     const parent_state_t *parent = state_of(import, above);
-    zk_acl_vector_t acl = change->write.acl.count > 0 ? change->write.acl : import->default_acl;
+    bool is_closed = parent != NULL && parent->is_closed && is_more_open(&change->write.acl, &parent->acl);
+    zk_acl_vector_t acl = change->write.acl.count > 0 && !is_closed ? change->write.acl : import->default_acl;
     parent_state_t *state;
 
     if (znode->is_ancestor && (!import->makes_parents || parent == NULL)) {
@@ -241,7 +263,7 @@ static parent_state_t *create_missing(comparison_t *comparison, compared_t *znod
                          (int)path.length, path.data);
         return NULL;
     }
-    state = share_state(comparison, true, acl.count > 0 ? acl : parent->acl);
+    state = share_state(comparison, true, parent != NULL && parent->is_closed, acl.count > 0 ? acl : parent->acl);
     change->write.action = ZK_BATCH_CREATE;
     change->write.acl = state->acl;
     zk_import_write(import, change, !state->is_used);
@@ -259,7 +281,8 @@ static parent_state_t *update_existing(comparison_t *comparison, compared_t *zno
     bool has_other_acl =
         import->overwrites && change->write.acl.count > 0 && !zk_acl_matches(&change->write.acl, &change->old_acl);
     bool sets_acl = has_other_acl && import->sets_acls;
-    parent_state_t *state = share_state(comparison, false, sets_acl ? change->write.acl : change->old_acl);
+    bool is_closed = !sets_acl && is_more_open(&change->write.acl, &change->old_acl);
+    parent_state_t *state = share_state(comparison, false, is_closed, sets_acl ? change->write.acl : change->old_acl);
 
     import->has_root |= is_inside(import, path) && !import->only_checks;
     if (znode->is_ancestor)
@@ -268,6 +291,13 @@ static parent_state_t *update_existing(comparison_t *comparison, compared_t *zno
         zk_import_fail(import, change->write.item, ZK_CODE_NODE_EXISTS, path);
         return NULL;
     }
+    if (import->sets_acls && change->write.acl.count > 0 && zk_acl_is_masked(&change->old_acl))
+        zk_import_fail(import, change->write.item, ZK_CODE_NO_AUTH, path); /* the hashes may differ */
+    if (import->is_generated && !import->prunes && zk_str_is_null(change->write.data))
+        znode->has_other_data = false; /* a missing file deletes nothing */
+    if (znode->has_other_data && znode->stat.ephemeral_owner != 0 && !import->takes_ephemerals)
+        zk_import_reject(import, change->write.item, "%.*s is an ephemeral of a running client; -e overwrites it",
+                         (int)path.length, path.data);
     import->unchanged += !znode->has_other_data && !sets_acl;
     import->kept_acls += has_other_acl && !sets_acl;
     change->write.acl = state->acl;
@@ -281,6 +311,29 @@ static parent_state_t *update_existing(comparison_t *comparison, compared_t *zno
     if (znode->code == ZK_CODE_OK && znode->stat.ephemeral_owner == 0)
         set_lacking(comparison, path, (intptr_t)znode->next_sequence - zk_stat_next_sequence(&znode->stat));
     return state;
+}
+
+/* Raise the counters, except those at or above OPEN, which may get further children. */
+static void raise_counters(comparison_t *comparison, zk_str_t open)
+{
+    zk_import_t *import = comparison->import;
+    const zk_map_str_entry_t *counter;
+    uint32_t cursor = 0;
+
+    while (!import->has_failed && (counter = zk_map_str_next(&comparison->counters, &cursor)) != NULL) {
+        zk_import_change_t change = {.write = {.action = ZK_BATCH_RAISE_COUNTER, .path = zk_str(counter->key),
+                                               .increase = (int32_t)(intptr_t)counter->value}};
+
+        if (open.length > 0 && zk_cli_is_below(open, change.write.path))
+            continue;
+        if (change.write.increase > import->gap_max)
+            zk_import_reject(import, 0, "the counter of sequential names of %s is far behind: -g %" PRId32
+                             " would be needed to raise it, and -g 0 leaves all counters alone",
+                             counter->key, change.write.increase);
+        else
+            zk_import_write(import, &change, false);
+        zk_map_str_remove(&comparison->counters, change.write.path);
+    }
 }
 
 static void finish_group(comparison_t *comparison)
@@ -301,31 +354,14 @@ static void finish_group(comparison_t *comparison)
             zk_import_fail(import, znode->change.write.item, znode->code, znode->change.write.path);
         if (state != NULL)
             zk_map64_set(&import->known, hash_of(import, znode->change.write.path), state);
+        if (zk_map_str_count(&comparison->counters) > COUNTERS_MAX)
+            raise_counters(comparison, znode->change.write.path);
     }
     apr_array_clear(comparison->group);
     comparison->group_bytes = 0;
     zk_arena_reset(comparison->group_arena);
     zk_cli_show_progress(import->shell, "%s: %s %" PRId64 " znodes", import->command,
                          import->streams ? "writing," : "comparing,", import->znodes);
-}
-
-static void raise_counters(comparison_t *comparison)
-{
-    zk_import_t *import = comparison->import;
-    const zk_map_str_entry_t *counter;
-    uint32_t cursor = 0;
-
-    while (!import->has_failed && (counter = zk_map_str_next(&comparison->counters, &cursor)) != NULL) {
-        zk_import_change_t change = {.write = {.action = ZK_BATCH_RAISE_COUNTER, .path = zk_str(counter->key),
-                                               .increase = (int32_t)(intptr_t)counter->value}};
-
-        if (change.write.increase > import->gap_max)
-            zk_import_reject(import, 0, "the counter of sequential names of %s is far behind: -g %" PRId32
-                             " would be needed to raise it, and -g 0 leaves all counters alone",
-                             counter->key, change.write.increase);
-        else
-            zk_import_write(import, &change, false);
-    }
 }
 
 void zk_import_compare(zk_import_t *import)
@@ -346,7 +382,7 @@ void zk_import_compare(zk_import_t *import)
     }
     finish_group(&comparison);
     if (!plat_interrupt_seen())
-        raise_counters(&comparison);
+        raise_counters(&comparison, ZK_STR_NULL);
     zk_arena_destroy(comparison.group_arena);
     zk_map_str_free(&comparison.states);
     zk_map_str_free(&comparison.counters);

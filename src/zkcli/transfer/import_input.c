@@ -31,6 +31,8 @@ static void place(zk_import_t *import, const zk_export_line_t *line)
         if (line->znodes != import->znodes)
             zk_import_reject(import, number, "this line counts %" PRId64 " znodes, but %" PRId64 " were read",
                              line->znodes, import->znodes);
+        if (line->left_out > 0 && import->prunes)
+            zk_import_reject(import, number, "export -k has left out znodes, which --prune would delete");
         import->has_last = true;
     } else {
         if (import->root == NULL)

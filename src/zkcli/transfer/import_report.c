@@ -94,6 +94,8 @@ static const char *hint_of(const zk_import_t *import, int32_t code)
     case ZK_CODE_NO_NODE:
         return "-p creates missing parents";
     case ZK_CODE_NO_AUTH:
+        if (import->batch.failed.action == ZK_BATCH_RAISE_COUNTER)
+            return "raising its sequence counter needs the permissions c and d; -g 0 leaves counters alone";
         return "authenticate with an identity that has the permission; only the superuser can create below an ACL "
                "without c";
     case ZK_CODE_INVALID_ACL:

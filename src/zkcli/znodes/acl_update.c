@@ -32,7 +32,7 @@ typedef struct acl_update {
     zk_acl_vector_t add, remove;
     zk_acl_vector_t expanded; /* ADD with the caller's identities for `auth` */
     const char *like;         /* SCHEME:ID, or NULL */
-    bool is_forced;
+    bool is_forced, has_found_like;
     zk_identities_t *caller;
     zk_arena_t *arena;          /* for one znode */
     apr_array_header_t *writes; /* of acl_write_t */
@@ -53,7 +53,7 @@ static int32_t permissions_of(const zk_acl_vector_t *acl, const zk_id_t *id)
     return permissions;
 }
 
-static zk_acl_vector_t apply(const acl_update_t *update, const zk_acl_vector_t *old, const zk_acl_vector_t *add)
+static zk_acl_vector_t apply(acl_update_t *update, const zk_acl_vector_t *old, const zk_acl_vector_t *add)
 {
     zk_acl_vector_t acl = {.items = zk_arena_calloc(update->arena, (size_t)old->count + (size_t)add->count + 1,
                                                     sizeof(zk_acl_t))};
@@ -64,6 +64,7 @@ static zk_acl_vector_t apply(const acl_update_t *update, const zk_acl_vector_t *
 
         limit = permissions_of(old, &(zk_id_t){zk_str_n(update->like, (size_t)(colon - update->like)),
                                                zk_str(colon + 1)});
+        update->has_found_like |= limit != 0;
     }
     for (int32_t i = 0; i < old->count + add->count; i++) {
         zk_acl_t entry = i < old->count ? old->items[i] : add->items[i - old->count];
@@ -232,6 +233,8 @@ int zk_cli_update_acl(zk_shell_t *shell, const zk_arguments_t *arguments)
         code = zk_cli_walk(shell, path, &walk, plan, &update, &where);
     else if (code == ZK_CODE_OK)
         read_and_plan(&update, path, false);
+    if (code == ZK_CODE_OK && update.exit_code == ZK_CLI_OK && update.like != NULL && !update.has_found_like)
+        update.exit_code = zk_cli_complain(shell, "no ACL has the identity of --like");
     if (zk_cli_finish(shell, code, where) != ZK_CLI_OK || update.exit_code != ZK_CLI_OK || shell->output.has_failed)
         update.exit_code = zk_cli_complain(shell, "no ACL was changed");
     else
