@@ -101,7 +101,7 @@ Function ShowOptions
   Pop $BoxService
   ${NSD_CreateText} 32% 47u 68% 12u "$TypedService"
   Pop $FieldService
-  ${NSD_CreateCheckbox} 32% 63u 68% 10u "Start it &now, not only with Windows"
+  ${NSD_CreateCheckbox} 32% 63u 68% 10u "Start the service &now"
   Pop $BoxStart
   ${NSD_CreateCheckbox} 0 84u 100% 10u "Add the programs to the &PATH of all users"
   Pop $BoxPath

@@ -31,7 +31,7 @@ def test_one_command_gives_an_ensemble(home, cluster):
     done = cluster.make()
     assert done.stderr == '' and sorted_roles(done) == ['follower', 'follower', 'leader']
     assert re.sub(r'process \d+', 'process PID', done.stdout).splitlines() == [
-        f'3 servers laid out below {cluster.dir}',
+        f'3 servers configured in {cluster.dir}',
         'only clients on this machine can connect; to accept others, remove clientPortAddress from each zoo.cfg and '
         'restart the servers', *(f'server {sid}: {STARTED.strip()}' for sid in (1, 2, 3)),
         *(f'server {sid}  client port {PORT + sid - 1}  {roles(done)[sid]} (process PID)' for sid in (1, 2, 3)),
@@ -194,7 +194,7 @@ def test_an_interrupted_change_goes_on(home, cluster):
 
 def test_it_can_be_created_without_a_start_and_with_its_data_elsewhere(home, cluster):
     data = home.root / 'all data'
-    assert cluster.make('--no-start', '--data', data).stdout.startswith(f'3 servers laid out below {cluster.dir}\n')
+    assert cluster.make('--no-start', '--data', data).stdout.startswith(f'3 servers configured in {cluster.dir}\n')
     assert (data / '3/myid').read_text() == '3\n' and not (cluster.dir / '3/data').exists()
     assert cluster.call('check').stdout == NO_MISTAKES
     done = cluster.make('--no-start', code=1)

@@ -75,7 +75,7 @@ static bool visit(zk_shell_t *shell, const zk_cli_znode_t *znode, void *baton)
         return true;
     }
     if (zk_acl_is_masked(&znode->acl))
-        return refuse(visitor, znode, "its ACL is not shown in full to who may not administer it");
+        return refuse(visitor, znode, "its ACL is not shown in full without the permission a");
     line.kind = znode->stat.ephemeral_owner != 0 ? ZK_CLI_KIND_EPHEMERAL : ZK_CLI_KIND_PERSISTENT;
     line.owner = znode->stat.ephemeral_owner;
     line.next_sequence = zk_stat_next_sequence(&znode->stat);

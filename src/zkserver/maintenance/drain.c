@@ -58,7 +58,7 @@ int zk_drain(zk_operator_t *op, const zk_operator_plan_t *plan)
         return refuse(op);
     clients = sees_all(op) ? zk_operator_count_clients(op) : 0;
     was_drained = op->own.is_drained;
-    fprintf(op->verbs->out, "server %" PRId64 ": letting its clients go: %d\n", op->own.sid, op->own.clients);
+    fprintf(op->verbs->out, "server %" PRId64 ": clients to move: %d\n", op->own.sid, op->own.clients);
     if (zk_operator_order(op, NULL, ZK_ORDER_DRAIN, 0) != ZK_CODE_OK || !zk_operator_survey(op, ZK_ORDER_STATUS))
         return zk_operator_lost(op);
     if (!plan->is_forced && !was_drained && !has_other_server(op))

@@ -199,7 +199,7 @@ static int lay_out(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
     if (zk_cluster_lay_out(&plan, verbs->pool, &note) != APR_SUCCESS ||
         zk_cluster_find(&cluster, plan.dir, verbs->pool, &note) != APR_SUCCESS)
         return zk_verb_report(verbs, &note);
-    fprintf(verbs->out, "%d servers laid out below %s\n", plan.count, plan.dir);
+    fprintf(verbs->out, "%d servers configured in %s\n", plan.count, plan.dir);
     fputs("only clients on this machine can connect; to accept others, remove clientPortAddress from each zoo.cfg and "
           "restart the servers\n", verbs->out);
     fflush(verbs->out);

@@ -43,7 +43,7 @@ int zk_verb_list(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_i
     if (rv != APR_SUCCESS)
         return zk_service_refused(verbs, rv, &note);
     if (*names == NULL && units->nelts == 0)
-        fputs("No service runs this installation; `install` makes one.\n", verbs->out);
+        fputs("No service runs this installation. Use `install` to add one.\n", verbs->out);
     for (; *names != NULL; names++) {
         plat_service_parameters_t parameters = {NULL, NULL, NULL};
         plat_service_state_t state = PLAT_SERVICE_ABSENT;
