@@ -329,7 +329,7 @@ def clients_leak_connections(build):
 
 
 def test_each_alert_has_a_trigger_and_a_row_in_the_manual():
-    manual = Path(ROOT, 'docs/health.md').read_text()
+    manual = Path(ROOT, 'docs/health-checks.md').read_text()
     assert sorted(TRIGGERS) == sorted(ALERTS)
     assert [alert for alert in ALERTS if f'`{alert}`' not in manual] == []
 

@@ -295,13 +295,23 @@ def health(reader, box):
     box.run('ZOOCFGDIR=$PWD/pseudo-cluster/1')
 
 
-@scene('maintenance.md')
-def maintenance(reader, box):
+def three_servers_with_clients(box):
     three_servers(box)
     box.run('ZOOCFGDIR=$PWD/pseudo-cluster/1')
     for _ in range(6):
         connect(','.join(addresses(2181)), timeout=40)
+
+
+@scene('maintenance.md')
+def maintenance(reader, box):
+    three_servers_with_clients(box)
     reader.type('zkserver --check &&')
+    settle(box)
+
+
+@scene('maintenance-commands.md')
+def maintenance_commands(reader, box):
+    three_servers_with_clients(box)
     settle(box)
     reader.type('zkserver drain')
     box.run('zkServer.sh undrain && zkServer.sh handover 3')
