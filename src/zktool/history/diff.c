@@ -169,7 +169,7 @@ int zk_tool_diff(zk_tool_t *tool, const zk_arguments_t *arguments)
         return zk_tool_refuse(tool, arguments, "two times are needed before the path");
     rv = zk_tool_take_path(&path, tool->pool, &note);
     if (rv == APR_SUCCESS)
-        rv = zk_tool_open_and_warn(&history, tool, arguments->words + 3, arguments->count - 3, &note);
+        rv = zk_tool_open_changes(&history, tool, arguments->words + 3, arguments->count - 3, &note);
     if (rv == APR_SUCCESS)
         zk_tool_progress_begin(&progress, tool, history);
     for (i = 0; rv == APR_SUCCESS && i < 2; i++)

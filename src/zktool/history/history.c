@@ -224,7 +224,7 @@ int zk_tool_history(zk_tool_t *tool, const zk_arguments_t *arguments)
 
     job.path = zk_str(path);
     if (rv == APR_SUCCESS)
-        rv = zk_tool_open_and_warn(&job.history, tool, arguments->words + 1, arguments->count - 1, &note);
+        rv = zk_tool_open_changes(&job.history, tool, arguments->words + 1, arguments->count - 1, &note);
     if (rv == APR_SUCCESS)
         zk_tool_progress_begin(&job.progress, tool, job.history);
     if (rv == APR_SUCCESS && from != NULL)

@@ -250,6 +250,15 @@ apr_status_t zk_tool_open_and_warn(zk_history_t **history, const zk_tool_t *tool
     return rv;
 }
 
+apr_status_t zk_tool_open_changes(zk_history_t **history, const zk_tool_t *tool, const char *const *words, int count,
+                                  zk_note_t *note)
+{
+    if (count == 1 && zk_tool_is_backup(words[0], tool->pool))
+        return zk_note(note, ZK_E_USAGE, "'%s' is a backup, which has no history: read it with get, ls or "
+                                         "restore-subtree", words[0]);
+    return zk_tool_open_and_warn(history, tool, words, count, note);
+}
+
 /* ---- moments ---- */
 
 static const char *describe_start(const zk_history_t *history, apr_pool_t *pool)

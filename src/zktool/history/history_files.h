@@ -37,6 +37,10 @@ bool zk_tool_lacks_logs(const zk_history_t *history, bool *is_certain, apr_pool_
 apr_status_t zk_tool_open_and_warn(zk_history_t **history, const zk_tool_t *tool, const char *const *words, int count,
                                    zk_note_t *note);
 
+/* As zk_tool_open_and_warn, for a command that searches the logs: ZK_E_USAGE for a backup. */
+apr_status_t zk_tool_open_changes(zk_history_t **history, const zk_tool_t *tool, const char *const *words, int count,
+                                  zk_note_t *note);
+
 /* What may have the transactions before those of HISTORY, as the end of a message: "; the archive
  * '...' is missing".  Empty if nothing may. */
 const char *zk_tool_describe_rest(const zk_history_t *history, apr_pool_t *pool);

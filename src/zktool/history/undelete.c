@@ -116,7 +116,7 @@ int zk_tool_undelete(zk_tool_t *tool, const zk_arguments_t *arguments)
 
     if (code != ZK_TOOL_OK)
         return code;
-    rv = zk_tool_open_and_warn(&history, tool, arguments->words + 1, arguments->count - 1, &note);
+    rv = zk_tool_open_changes(&history, tool, arguments->words + 1, arguments->count - 1, &note);
     if (rv == APR_SUCCESS && until != NULL)
         rv = zk_tool_find_moment(&zxid, history, "--until", until, tool->pool, &note);
     if (rv != APR_SUCCESS)

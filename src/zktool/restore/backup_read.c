@@ -101,9 +101,21 @@ apr_status_t zk_tool_open_backup(zk_history_t **history, const char *path, apr_p
     return APR_SUCCESS;
 }
 
+static bool has_snapshot_magic(const char *path, apr_pool_t *scratch)
+{
+    apr_file_t *file;
+    uint8_t magic[4] = {0};
+
+    if (zk_file_open(&file, path, APR_FOPEN_READ | APR_FOPEN_BINARY, scratch) == APR_SUCCESS) {
+        (void)apr_file_read_full(file, magic, sizeof(magic), NULL);
+        apr_file_close(file);
+    }
+    return zk_get_u32(magic) == ZK_SNAPSHOT_MAGIC;
+}
+
 bool zk_tool_looks_like_backup(const char *path, apr_pool_t *scratch)
 {
     return zk_file_is_regular(path, scratch) &&
            (zk_data_name_compression(path) != ZK_COMPRESSION_NONE ||
-            find_compression(path, scratch) != ZK_COMPRESSION_NONE || zk_snapshot_looks_whole(path, scratch));
+            find_compression(path, scratch) != ZK_COMPRESSION_NONE || has_snapshot_magic(path, scratch));
 }

@@ -63,21 +63,36 @@ static bool has_parent(const char *dir, apr_pool_t *pool)
            apr_filepath_merge(&parent, whole, "..", 0, pool) == APR_SUCCESS && zk_file_is_dir(parent, pool);
 }
 
-/* TO has files, such as myid or a renamed version-2.  It must have no snapshot and no log. */
-static apr_status_t take_data_dir(zk_new_dirs_t *dirs, zk_note_t *note)
+static apr_status_t check_has_no_data(const char *dir, apr_pool_t *pool, zk_note_t *note)
 {
-    const char *dir = apr_pstrcat(dirs->tool->pool, dirs->to, "/" ZK_STORE_VERSION_DIR, NULL);
     const zk_data_file_t *files;
     size_t count = 0;
-    apr_status_t rv = zk_data_files_list(&files, &count, dir, "snapshot", dirs->tool->pool, note);
+    apr_status_t rv = zk_data_files_list(&files, &count, dir, "snapshot", pool, note);
 
-    dirs->is_in_place = true;
     if (rv == APR_SUCCESS && count == 0)
-        rv = zk_data_files_list(&files, &count, dir, "log", dirs->tool->pool, note);
+        rv = zk_data_files_list(&files, &count, dir, "log", pool, note);
     if (rv != APR_SUCCESS || count == 0)
         return rv;
     return zk_note(note, ZK_E_USAGE, "'%s' has data of a server, such as '%s', and nothing is overwritten: rename it",
                    dir, files[0].name);
+}
+
+/* TO has the files NAMES, such as myid or a renamed version-2.  A new version-2 would hide snapshots and logs in TO
+ * itself, and the members of an ensemble below TO would not use it. */
+static apr_status_t take_data_dir(zk_new_dirs_t *dirs, const char *const *names, zk_note_t *note)
+{
+    apr_pool_t *pool = dirs->tool->pool;
+    apr_status_t rv = check_has_no_data(apr_pstrcat(pool, dirs->to, "/" ZK_STORE_VERSION_DIR, NULL), pool, note);
+
+    dirs->is_in_place = true;
+    if (rv == APR_SUCCESS)
+        rv = check_has_no_data(dirs->to, pool, note);
+    for (; rv == APR_SUCCESS && *names != NULL; names++)
+        if ((*names)[strspn(*names, "0123456789")] == '\0' &&
+            zk_file_is_regular(apr_pstrcat(pool, dirs->to, "/", *names, "/myid", NULL), pool))
+            rv = zk_note(note, ZK_E_USAGE, "'%s' has the data directory of member %s: name an empty directory",
+                         dirs->to, *names);
+    return rv;
 }
 
 apr_status_t zk_new_dirs_take(zk_new_dirs_t *dirs, zk_note_t *note)
@@ -103,7 +118,7 @@ apr_status_t zk_new_dirs_take(zk_new_dirs_t *dirs, zk_note_t *note)
     if (*names == NULL)
         return rv;
     if (dirs->may_be_data_dir)
-        return take_data_dir(dirs, note);
+        return take_data_dir(dirs, names, note);
     return zk_note(note, ZK_E_USAGE,
                    "'%s' has '%s' in it, and nothing is overwritten: name an empty directory, or "
                    "one that does not exist",

@@ -6,6 +6,7 @@
 
 #include <apr_file_io.h>
 
+#include "base/file.h"
 #include "zktool/tool.h"
 
 static const char *backup;
@@ -87,6 +88,23 @@ static void a_damaged_backup_restores_nothing(void)
     CU_ASSERT_FALSE(zk_test_exists(zk_test_path("again")));
 }
 
+static void a_backup_has_no_history(void)
+{
+    run_tool("", "backup", backup, join(zk_untar_golden("paddock-0.1.0/standalone"), "data"), NULL);
+    contains(run_tool("", "history", "/", backup, NULL).err, "which has no history");
+    contains(run_tool("", "undelete", "--into", "127.0.0.1:1", "--dry-run", "/a", backup, NULL).err,
+             "which has no history");
+}
+
+static void a_truncated_backup_is_not_read_as_a_configuration(void)
+{
+    const char *cut = zk_test_path("cut");
+
+    zk_file_write(cut, zk_str("ZKSN"), 0, zk_test_pool(), NULL);
+    CU_ASSERT_PTR_NULL(strstr(run_tool("", "get", "/", cut, NULL).err, "dataDir"));
+    CU_ASSERT_EQUAL(run_tool("", "get", "/", cut, NULL).code, ZK_TOOL_FAILED);
+}
+
 static void nothing_is_overwritten(void)
 {
     const char *dir = join(zk_untar_golden("paddock-0.1.0/standalone"), "data");
@@ -119,6 +137,9 @@ static void only_a_single_backup_is_restored_into_a_used_directory(void)
     apr_file_rename(join(dir, "version-2"), old, zk_test_pool());
     CU_ASSERT_EQUAL(run_tool("", "recover", "--to", dir, damaged, NULL).code, ZK_TOOL_FAILED);
     CU_ASSERT_EQUAL(run_tool("", "recover", "--to", dir, old, NULL).code, ZK_TOOL_INVALID);
+    contains(run_tool("", "recover", "--to", old, backup, NULL).err, "has data of a server");
+    CU_ASSERT_EQUAL(run_tool("", "recover", "--to", zk_test_path("new"), "--ids", "1", backup, NULL).code, ZK_TOOL_OK);
+    contains(run_tool("", "recover", "--to", zk_test_path("new"), backup, NULL).err, "directory of member 1");
     CU_ASSERT_EQUAL(run_tool("", "recover", "--to", dir, "--ids", "1", backup, NULL).code, ZK_TOOL_INVALID);
     CU_ASSERT_EQUAL(run_tool("", "recover", "--to", dir, "--dry-run", backup, NULL).code, ZK_TOOL_OK);
     CU_ASSERT_FALSE(zk_test_exists(join(dir, "version-2")));
@@ -160,6 +181,8 @@ static const zk_test_t tests[] = {
     {"data of a Java server is backed up, too", data_of_a_java_server_is_backed_up_too},
     {"a damaged log gives no backup", a_damaged_log_gives_no_backup},
     {"a damaged backup restores nothing", a_damaged_backup_restores_nothing},
+    {"a backup has no history", a_backup_has_no_history},
+    {"a truncated backup is not read as a configuration", a_truncated_backup_is_not_read_as_a_configuration},
     {"nothing is overwritten", nothing_is_overwritten},
     {"only a single backup is restored into a used directory", only_a_single_backup_is_restored_into_a_used_directory},
     {"a backup is read like its data directory", a_backup_is_read_like_its_data_directory},
