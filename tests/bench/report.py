@@ -133,6 +133,7 @@ PRODUCTION = [
     Row("CPU time per request", "production: fixed rate", "load", "servers_us", time_us, True, joins=True),
 ]
 HEADLINE = [*STANDALONE, *PRODUCTION, Row("memory of an empty server", "memory without znodes", "tree", "resident_mb", megabytes, True)]
+SUMMARY = [STANDALONE[0], PRODUCTION[0], HEADLINE[-1]]
 MEMORY = [Row("a million znodes of 128 bytes", "memory of a large tree", "tree", "resident_mb", megabytes, True)]
 TURNS = [
     Row("synced writes: 1,000 connections, and 32", "turns: connections", "set"),
@@ -599,7 +600,8 @@ def published_rows(pages, rows, systems):
 
 # A ZooKeeper column appears only where the measurement warms up the JVM, or where a cold JVM is at an advantage.
 PUBLISHED = {
-    "headline": published_rows(("README.md", *PERFORMANCE), HEADLINE, BOTH),
+    "headline": published_rows(PERFORMANCE, HEADLINE, BOTH),
+    "summary": published_rows(("README.md",), SUMMARY, BOTH),
     "interfaces": Published(PERFORMANCE, (interface_costs,), list(interfaces.GROUPS), BOTH),
     "memory": published_rows(PERFORMANCE, MEMORY, OURS),
     "flood": Published(DETAILS, (flood,), ["beside a flood"]),

@@ -54,14 +54,15 @@ def test_one_run_measures_what_the_manual_needs_and_nothing_else():
 def test_the_readme_and_the_manual_show_the_same_results():
     texts = generated(ROOT)
     assert set(texts) == {(page, name) for name, part in report.PUBLISHED.items() for page in part.pages}
-    assert texts['README.md', 'headline'] == texts['docs/performance.md', 'headline']
-    assert all(row.label in texts['README.md', 'headline'] for row in report.HEADLINE)
+    assert set(texts['README.md', 'summary'].splitlines()) < set(texts['docs/performance.md', 'headline'].splitlines())
+    assert all(row.label in texts['README.md', 'summary'] for row in report.SUMMARY)
+    assert all(row.label in texts['docs/performance.md', 'headline'] for row in report.HEADLINE)
 
 
 def test_a_partial_run_rewrites_its_tables_with_two_digits_and_the_range_of_the_ratio(folder):
     changed = changed_by(results_of(report.HEADLINE_NAMES, [9960, 12345, 30000], [4980, 4000, 5000]), folder)
-    assert set(changed) == {('README.md', 'headline'), ('docs/performance.md', 'headline')}
-    assert 'the same clients | 12,000 | 5,000 | 3.1 (2.0 to 6.0) |' in changed['README.md', 'headline']
+    assert set(changed) == {('README.md', 'summary'), ('docs/performance.md', 'headline')}
+    assert 'the same clients | 12,000 | 5,000 | 3.1 (2.0 to 6.0) |' in changed['docs/performance.md', 'headline']
 
 
 def test_the_ratio_of_two_runs_lies_between_their_ratios():
