@@ -85,6 +85,14 @@ const char *zk_syntax_nearest_option(const zk_syntax_t *syntax, const char *word
 
 /* ---- parsing ---- */
 
+const char *const *zk_arguments_translate_help(int argc, const char *const *argv)
+{
+    static const char *help[] = {NULL, "--help", NULL};
+
+    help[0] = argv[0];
+    return argc == 2 && strcmp(argv[1], "/?") == 0 ? help : argv;
+}
+
 typedef struct parser {
     zk_arguments_t *arguments;
     const zk_syntax_t *syntax;

@@ -149,6 +149,9 @@ bool zk_argument_read_number(int64_t *number, const char *word, int64_t min, int
 bool zk_arguments_number(int64_t *number, const zk_arguments_t *arguments, const char *name, int64_t min, int64_t max,
                          zk_note_t *note);
 
+/* ARGV of a program, or a copy with --help if its only argument is /?, as on Windows. */
+const char *const *zk_arguments_translate_help(int argc, const char *const *argv);
+
 /* Argument number INDEX, from 0; NULL if there are fewer. */
 static inline const char *zk_arguments_word(const zk_arguments_t *arguments, int index)
 {

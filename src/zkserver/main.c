@@ -21,6 +21,7 @@
 #include "base/plat_replace.h"
 #include "base/plat_service.h"
 #include "base/plat_windows.h"
+#include "cli/options.h"
 #include "config/config.h"
 #include "config/ports_file.h"
 #include "server/audit_log.h"
@@ -465,7 +466,7 @@ int main(int argc, const char *const *argv, const char *const *env)
     }
     own_line.count = argc;
     own_line.words = argv;
-    code = is_launcher ? zk_launcher_run(argc, argv, run_server) : run(argc, argv);
+    code = is_launcher ? zk_launcher_run(argc, argv, run_server) : run(argc, zk_arguments_translate_help(argc, argv));
     apr_terminate();
     return code;
 }

@@ -371,7 +371,7 @@ const zk_verb_t zk_verb_table[] = {
      {.name = "--version",
       .arguments = "[CONFIG]",
       .usage = "",
-      .purpose = "print only the version number",
+      .purpose = "the same as version",
       .options = {of_all},
       .examples = "zkserver --version\n"}},
     {print_upgrade, NULL, ZK_VERB_HEADER,

@@ -89,6 +89,11 @@ def test_help_ends_with_0_and_shows_the_options_and_an_example(program):
             assert not option['help'] or f"{option['title']} {option['help']}" in text
 
 
+def test_a_slash_and_a_question_mark_show_the_help(program):
+    """Users of Windows expect that."""
+    assert program.run('/?').stdout == program.run('--help').stdout
+
+
 def groups_in_help(program):
     """(title, commands) for each group that --help lists after the examples."""
     text = program.run('--help').stdout.partition('\nExamples:\n')[2]
