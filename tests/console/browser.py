@@ -1,10 +1,6 @@
-"""browser.py -- drives a Chromium without a window, through Debian's chromium-driver."""
-
-import re
-import shutil
+"""browser.py -- finds, clicks and types on a page, through Selenium."""
 
 from harness import cleanup
-from harness.processes import need
 from harness.waiting import wait_for
 
 # One call for all elements: on a busy machine each call to the browser takes a tenth of a second.
@@ -36,41 +32,15 @@ window.skipTime = (ms) => {
 window.sent = [];
 window.fetch = (address, options) => { sent.push(String(address)); return send(address, options); };
 }"""
-REJECTION = re.compile(r'/api/v1/\S* - Failed to load resource: the server responded with a status of (4..|503) ')
-NO_RESPONSE = re.compile(r'https?://([^/]+)/\S* - Failed to load resource: net::ERR_')
 
 
 class Browser:
-    """Chromium, with few words for what tests do. It ends with the test, which is skipped where there is none."""
+    """The operations that are the same in Chromium and Firefox. The browser exits at the end of the test."""
 
-    def __init__(self, width=1280, height=860, dark=False):
-        need('chromedriver', 'module:selenium')
-        from selenium import webdriver
+    def __init__(self, driver):
         from selenium.common.exceptions import StaleElementReferenceException
-        from selenium.webdriver.chrome.service import Service
-        self.stale = StaleElementReferenceException
-        options = webdriver.ChromeOptions()
-        for argument in ('--headless=new', '--no-sandbox', '--disable-gpu', '--disable-dev-shm-usage', '--no-first-run',
-                         '--disable-background-networking', '--disable-component-update', '--disable-sync',
-                         '--hide-scrollbars', '--lang=en', '--user-data-dir=' + cleanup.folder(),
-                         '--window-size=%d,%d' % (width, height)):
-            options.add_argument(argument)
-        options.set_capability('goog:loggingPrefs', {'browser': 'ALL'})
-        self.driver = webdriver.Chrome(service=Service(shutil.which('chromedriver')), options=options)
-        cleanup.at_end(self.driver.quit)
-        self.stopped = set()
-        self.look(width, height, dark)
-
-    def look(self, width, height, dark=False, scale=1):
-        """Shows pages in this size and colour scheme, as on a phone where it is narrow."""
-        self.driver.execute_cdp_cmd('Emulation.setDeviceMetricsOverride', {
-            'width': width, 'height': height, 'deviceScaleFactor': scale, 'mobile': width < 600})
-        self.driver.execute_cdp_cmd('Emulation.setEmulatedMedia', {
-            'features': [{'name': 'prefers-color-scheme', 'value': 'dark' if dark else 'light'}]})
-
-    def instrument(self):
-        """Gives all later pages a clock that `skip` can move, and a list of their requests."""
-        self.driver.execute_cdp_cmd('Page.addScriptToEvaluateOnNewDocument', {'source': INSTRUMENTS})
+        self.driver, self.stale, self.stopped = driver, StaleElementReferenceException, set()
+        cleanup.at_end(driver.quit)
 
     def skip(self, ms):
         """Moves the page's monotonic clock forward, and runs the timers that become due."""
@@ -79,9 +49,6 @@ class Browser:
     def requests(self):
         """The URLs that the page has requested so far."""
         return self.driver.execute_script('return sent')
-
-    def set_zone(self, zone):
-        self.driver.execute_cdp_cmd('Emulation.setTimezoneOverride', {'timezoneId': zone})
 
     def expect_outage(self, server):
         """The test stops SERVER, so a request that gets no response from it is no error. Returns SERVER."""
@@ -128,13 +95,3 @@ class Browser:
 
     def picture(self, path):
         self.driver.save_screenshot(path)
-
-    def errors(self):
-        """The errors in the browser's console since the last call, except for requests that the API has rejected, and
-        requests to a server that the test has stopped."""
-        def is_expected(message):
-            failed = NO_RESPONSE.match(message)
-            return failed[1] in self.stopped if failed else REJECTION.search(message)
-
-        return [entry['message'] for entry in self.driver.get_log('browser')
-                if entry['level'] == 'SEVERE' and not is_expected(entry['message'])]

@@ -3,11 +3,14 @@
 import pytest
 
 from console import content
-from console.browser import Browser
-from harness import wire as w
+from console.chromium import Chromium
+from console.firefox import Firefox
+from harness import options, wire as w
 from harness.client import Client
 from harness.server import Server
 from harness.web import with_admin
+
+ZONE = 'Asia/Kathmandu'  # +05:45, unlike the servers
 
 
 @pytest.fixture(scope='module')
@@ -36,22 +39,23 @@ def alone(ours):
     return server
 
 
+def pytest_generate_tests(metafunc):
+    mark = metafunc.definition.get_closest_marker('browsers')
+    if options.long and mark is not None and 'running_browser' in metafunc.fixturenames:
+        metafunc.parametrize('running_browser', mark.args, indirect=True, scope='module')
+
+
 @pytest.fixture(scope='module')
-def chromium():
-    chromium = Browser()
-    chromium.instrument()
-    chromium.set_zone('Asia/Kathmandu')  # +05:45, unlike the servers
-    return chromium
+def running_browser(request):
+    return {'chromium': Chromium, 'firefox': Firefox}[getattr(request, 'param', 'chromium')](ZONE)
 
 
 @pytest.fixture
-def browser(chromium):
+def browser(running_browser):
     """Shows nothing and is logged in nowhere. The test fails if it leaves an error in the browser's console."""
-    yield chromium
-    chromium.look(1280, 860)
-    chromium.driver.execute_cdp_cmd('Network.clearBrowserCookies', {})
-    errors = chromium.errors()
-    chromium.stopped.clear()
+    yield running_browser
+    errors = running_browser.errors()
+    running_browser.stopped.clear()
     assert errors == []
 
 
@@ -60,4 +64,4 @@ def pytest_runtest_call(item):
     """Leaves the page before fixtures stop their servers, which the page would log as errors."""
     yield
     if 'browser' in item.funcargs:
-        item.funcargs['browser'].open('about:blank')
+        item.funcargs['browser'].leave()

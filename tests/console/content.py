@@ -14,13 +14,15 @@ ORDERS = json.dumps({'database': {'host': 'db-2.internal', 'port': 5432, 'pool':
 MARKUP = '<img src=x onerror="document.title=\'broken\'"><script>document.title="broken"</script>'
 
 
-def consoles(kinds, cfg=None):
+def consoles(kinds, cfg=None, observers=(), leader=None):
     """An ensemble whose consoles may write. They find the other servers by the client ports in the server list."""
-    ensemble = Ensemble(kinds, cfg={'admin.console.write': 'true', 'initLimit': 120, 'syncLimit': 120, **(cfg or {})})
+    ensemble = Ensemble(kinds, observers,
+                        {'admin.console.write': 'true', 'initLimit': 120, 'syncLimit': 120, **(cfg or {})})
     for member in ensemble:
-        with_admin(member)
+        if not member.is_java:
+            with_admin(member)
         member.cfg.update({'server.%d' % one.sid: '%s;%s' % (one.server_line(), one.address) for one in ensemble})
-    return ensemble.start()
+    return ensemble.start(leader)
 
 
 def url(server, view=''):

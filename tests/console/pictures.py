@@ -1,10 +1,10 @@
 """pictures.py -- takes pictures of the console as an operator sees it, to be looked at by a person.
 
-    PYTHONPATH=tests /usr/bin/python3 -m console.pictures FOLDER [--server PATH] [--incidents]
+    PYTHONPATH=tests /usr/bin/python3 -m console.pictures FOLDER [--server PATH] [--incidents | --interruptions]
 
 They show an ensemble of three in light and dark, on a desktop and a phone, with 100,000 children, and with a member
-down; or, with --incidents, history and the answers of all servers, with plain and with odd names. Three of them
-are in docs/console.
+down; or, with --incidents, history and the answers of all servers, with plain and with odd names; or, with
+--interruptions, a conflict, an ended login and a gap in Changes. docs/console has overview-light, tree-light and history.
 """
 
 import argparse
@@ -14,7 +14,7 @@ import os
 import threading
 
 from console import content, incidents
-from console.browser import Browser
+from console.chromium import Chromium
 from harness import cleanup
 from harness.client import Client
 from harness.options import ROOT
@@ -68,9 +68,44 @@ def take_incidents(browser, ensemble, folder, is_odd):
         show(view.partition('/')[0] + '-phone', '#/' + view, (wait,), 390, 1000)
 
 
+def take_interruptions(browser, server, folder):
+    """A conflict, a login that ends during an edit, and the gap that a restart leaves in Changes."""
+    def show(name, *wait):
+        browser.find(*wait)
+        for suffix, size in ('-phone', (390, 844)), ('', (1280, 820)):
+            browser.look(*size)
+            let_pass(0.5)
+            browser.picture(os.path.join(folder, name + suffix + '.png'))
+
+    def restart():
+        browser.expect_outage(server).stop()
+        server.start()
+        server.ensemble.settle()
+
+    browser.open(content.url(server, '#/tree/config/payments'))
+    browser.log_in()
+    browser.click('.znode button', 'Change')
+    browser.type('#dialog textarea', 'currency=CHF\nretries=3\nendpoint=https://pay.internal/v2\n')
+    Client(server).set('/config/payments', b'currency=EUR\nretries=5\nendpoint=https://pay.internal/v2\n')
+    browser.click('#dialog button.main')
+    show('conflict', '#dialog .other', 'retries=5')
+    restart()
+    show('ended-dialog', '#dialog .ended')
+    browser.click('#dialog button', 'Cancel')
+    show('ended', '.freshness .ended')
+    browser.open(content.url(server, '#/changes/config'))
+    browser.find('main', 'Waiting for changes')
+    Client(server).create('/config/before')
+    browser.find('.changes', 'before')
+    restart()
+    browser.find('.gap')
+    Client(server).create('/config/after')
+    show('gap', '.changes', 'after')
+
+
 def take_all_incidents(browser, ensemble, folder):
     browser.open(content.url(ensemble[1], '#/settings'))
-    browser.log_in('deploy', 'secret')
+    browser.log_in('super', 'secret')
     take_incidents(browser, ensemble, folder, False)
     take_incidents(browser, ensemble, folder, True)
 
@@ -107,14 +142,17 @@ def main():
     parser.add_argument('--server', default=ROOT + '/build/bin/zkserver')
     parser.add_argument('--minutes', type=float, default=0.5, help='of work before the first picture')
     parser.add_argument('--incidents', action='store_true', help='take the other pictures')
+    parser.add_argument('--interruptions', action='store_true', help='take those of a conflict and a restart')
     options = parser.parse_args()
     os.makedirs(options.folder, exist_ok=True)
     with cleanup.program:
         ensemble = content.consoles([os.path.abspath(options.server)] * 3)
         content.fill(ensemble[1])
-        browser = Browser()
+        browser = Chromium()
         if options.incidents:
             take_all_incidents(browser, ensemble, options.folder)
+        elif options.interruptions:
+            take_interruptions(browser, ensemble[1], options.folder)
         else:
             take(browser, ensemble, options.folder, options.minutes)
         for error in browser.errors():

@@ -14,6 +14,8 @@ from harness import wire as w
 from harness.client import Client
 from harness.waiting import wait_for
 
+pytestmark = pytest.mark.browsers('chromium', 'firefox')
+
 ROWS = 'return Array.from(document.querySelectorAll(".changes li"), (row) => row.querySelector("a")?.innerText ?? "gap")'
 
 

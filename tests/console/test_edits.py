@@ -12,6 +12,8 @@ from harness import wire as w
 from harness.client import Client
 from harness.web import ask
 
+pytestmark = pytest.mark.browsers('chromium', 'firefox')
+
 LOSE_THE_NEXT_WRITE = """const send = fetch;
 window.fetch = async (address, options) => {
     if (options.method !== "PUT") return send(address, options);
@@ -138,6 +140,7 @@ def test_names_that_differ_in_spaces_or_are_encoded_can_be_told_apart(browser, c
     assert {'a b', 'a␣␣b', 'a b␣'} <= set(browser.texts('.row .name'))
 
 
+@pytest.mark.browsers('chromium')  # Firefox has no window this narrow
 def test_long_lines_do_not_wrap_hex_or_widen_a_phone(browser, alone, client):
     client.set('/a', bytes(range(32)))
     browser.look(390, 800)

@@ -2,6 +2,8 @@
 
 from pathlib import Path
 
+import pytest
+
 from console import content, incidents
 from console.content import url
 from harness import wire as w
@@ -10,6 +12,8 @@ from harness.ensemble import Ensemble
 from harness.server import Server
 from harness.waiting import wait_for
 from harness.web import ask, with_admin
+
+pytestmark = pytest.mark.browsers('chromium', 'firefox')
 
 DOWN, ENTER = '\ue015', '\ue007'
 LINES = '''return Array.from(document.querySelectorAll(arguments[0]), (element) =>
@@ -50,6 +54,7 @@ def test_a_lost_leader_and_a_lost_quorum_are_seen(browser, ours):
     browser.find('.problems .bad', 'No quorum')
 
 
+@pytest.mark.browsers('chromium')  # Firefox has no window this narrow
 def test_the_overview_is_readable_on_a_phone(browser, ours):
     ensemble = Ensemble([ours] * 3)  # the long explanations of unknown members leave little space for the addresses
     with_admin(ensemble[1]).launch()

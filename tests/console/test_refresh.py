@@ -41,6 +41,7 @@ def test_the_limits_mark_a_view_within_ten_seconds(browser, alone):
 
 
 @pytest.mark.parametrize('view, selector, text', VIEWS, ids=[view[0].split('/')[0] or 'overview' for view in VIEWS])
+@pytest.mark.browsers('chromium', 'firefox')
 def test_a_view_is_stale_while_its_server_is_suspended(browser, alone, view, selector, text):
     open_as_super(browser, alone, view)
     browser.find(selector, text)
@@ -63,6 +64,7 @@ def test_the_time_of_the_data_names_the_zone_of_the_browser(browser, alone):
     assert any(time.strftime('%H:%M:%S', time.gmtime(second + 345 * 60)) in shown for second in seconds)
 
 
+@pytest.mark.browsers('chromium', 'firefox')
 def test_a_view_keeps_its_data_until_a_killed_server_is_back(browser, alone):
     browser.open(url(alone, '#/tree/a'))
     browser.find('.value', 'first')
@@ -115,6 +117,7 @@ def test_an_unknown_view_shows_the_overview(browser, alone):
 
 # ---- refreshing
 
+@pytest.mark.browsers('chromium', 'firefox')
 def test_the_tree_follows_other_clients_and_keeps_the_focus(browser, alone):
     client = Client(alone)
     content.create_all(client, [('/a/gone', b''), ('/a/leaf', b''), ('/a/stays', b'')])
@@ -289,6 +292,15 @@ def test_idle_requests_do_not_extend_a_login(alone):
 
 
 # ---- the fixture
+
+@pytest.mark.browsers('chromium', 'firefox')
+def test_an_exception_of_the_page_is_found(browser, alone):
+    browser.open(url(alone))
+    browser.find('.status', 'standalone')
+    browser.driver.execute_script('document.getElementById("login-dialog").showModal = null')
+    browser.click('#login')
+    assert 'showModal is not a function' in browser.until(browser.errors, 'the error')[0]
+
 
 def test_errors_in_the_console_of_the_browser_are_found(browser, alone):
     browser.open(url(alone, '#/tree/missing'))

@@ -9,6 +9,8 @@ from console.steps import open_as_super
 from harness.client import Client
 from harness.waiting import let_pass
 
+pytestmark = pytest.mark.browsers('chromium', 'firefox')
+
 
 @pytest.fixture
 def client(alone):

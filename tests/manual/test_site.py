@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from console.browser import Browser
+from console.chromium import Chromium
 from harness import cleanup, network
 from harness.processes import environment, run
 from manual.pages import ROOT
@@ -53,7 +53,7 @@ def test_the_site_builds_unless_a_link_is_broken(folder, site):
 
 
 def test_the_search_finds_the_page_of_a_task_first(site):
-    browser = Browser()
+    browser = Chromium()
     handler = functools.partial(http.server.SimpleHTTPRequestHandler, directory=site)
     server = cleanup.enter(http.server.ThreadingHTTPServer(('127.0.0.1', 0), handler))
     threading.Thread(target=server.serve_forever, daemon=True).start()

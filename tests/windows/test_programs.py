@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from kazoo.security import make_acl
 
-from console.browser import Browser
+from console.chromium import Chromium
 from harness import kazoo_client, options, processes, web, wine, wire as w
 from harness.client import Client
 from harness.network import free_port
@@ -192,7 +192,7 @@ def test_it_is_administered_by_http(administered):
 
 
 def test_a_browser_shows_the_console(administered):
-    browser, url = Browser(), 'http://127.0.0.1:%d/' % administered.admin_port
+    browser, url = Chromium(), 'http://127.0.0.1:%d/' % administered.admin_port
     browser.open(url + '#/tree/seen')
     browser.find('.value', 'by everybody')
     browser.open(url + '#/')
