@@ -3,6 +3,7 @@
 from harness import cleanup
 from harness.waiting import wait_for
 
+ENTER = '\ue007'  # Firefox does not take a line feed for this key
 # One call for all elements: on a busy machine each call to the browser takes a tenth of a second.
 FIND = """
 const [selector, text] = arguments;
@@ -84,7 +85,7 @@ class Browser:
     def type(self, selector, text):
         element = self.find(selector)
         element.clear()
-        element.send_keys(text)
+        element.send_keys(text.replace('\n', ENTER))
 
     def log_in(self, name='alice', password='wonder'):
         self.click('#login', 'Log in')

@@ -1,5 +1,6 @@
 """steps.py -- does in a browser what several tests of the console need."""
 
+from console.browser import ENTER
 from console.content import url
 from harness.server import SUPER_AUTH
 
@@ -22,6 +23,12 @@ def soon(browser, selector, text=None, is_there=True):
 def focus(browser, selector, text=None):
     browser.until(lambda: browser.driver.execute_script('arguments[0].focus(); return document.activeElement == '
                                                         'arguments[0]', browser.find(selector, text)), 'the focus')
+
+
+def press(browser, selector, text=None):
+    """Activates an element by keyboard."""
+    focus(browser, selector, text)
+    browser.driver.switch_to.active_element.send_keys(ENTER)
 
 
 def focused(browser):

@@ -1,5 +1,7 @@
 """Tests the console in a browser with client certificates, an observer, a ZooKeeper member, and an archive."""
 
+import shutil
+
 import pytest
 
 from console import content
@@ -9,12 +11,18 @@ from console.steps import open_as_super
 from harness import certificates
 from harness import wire as w
 from harness.client import Client
-from harness.data_files import logs, write_until
+from harness.data_files import logs, write_many, write_until
 from harness.server import JAVA, Server
 from harness.web import with_admin
 
 pytestmark = pytest.mark.browsers('chromium', 'firefox')
 
+LOSE_THE_NEXT_LOGIN = """const send = fetch;
+window.fetch = async (address, options) => {
+    if (options.method !== "POST") return send(address, options);
+    window.fetch = send;
+    throw new TypeError("lost");
+};"""
 MEMBERS = '''return Array.from(document.querySelectorAll(".members tbody tr"), (row) =>
     Array.from(row.cells, (cell) => cell.innerText.replace(/\\s+/g, " ")))'''
 
@@ -33,6 +41,9 @@ def test_a_certificate_logs_in_on_a_tls_port(ours, folder):
     browser.find('.znode .value', 'first')
     assert browser.all('.znode button.danger') == []
     browser.click('#login', 'Log in')
+    browser.driver.execute_script(LOSE_THE_NEXT_LOGIN)
+    browser.click('#login-dialog button', 'Use the certificate CN=alice')
+    browser.find('#login-dialog .error', 'does not respond')
     browser.click('#login-dialog button', 'Use the certificate CN=alice')
     browser.find('#login', 'Log out CN=alice')
     assert [cookie['secure'] for cookie in browser.driver.get_cookies()] == [True]
@@ -88,3 +99,17 @@ def test_history_shows_and_restores_what_only_the_archive_has(browser, ours, fol
     browser.click('#dialog button.main', 'Restore')
     browser.find('main .note', 'Restored /old')
     assert client.get('/old') == b'archived'
+
+
+def test_a_member_that_caught_up_by_a_snapshot_suggests_another_one(browser, ours):
+    ensemble = content.consoles([ours] * 3, leader=3)
+    client, late = Client(ensemble[3]), ensemble[1]
+    client.create('/gone')
+    client.delete('/gone')
+    late.stop()
+    shutil.rmtree(late.data_dir + '/version-2')
+    write_many(client, 600)
+    late.start()
+    ensemble.settle()
+    open_as_super(browser, late, 'history/gone')
+    browser.find('main [role=status]', 'The console of another server may have older changes')

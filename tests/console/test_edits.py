@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from console.content import Visitor, url
-from console.steps import focus, focused
+from console.steps import focused, press
 from harness import options
 from harness import wire as w
 from harness.client import Client
@@ -117,8 +117,7 @@ def test_a_denied_create_or_delete_names_the_parent(alone):
 
 
 def test_delete_does_not_begin_with_the_focus(browser, client):
-    focus(browser, '.znode button', 'Delete')
-    browser.driver.switch_to.active_element.send_keys('\n')
+    press(browser, '.znode button', 'Delete')
     browser.find('#dialog button.danger')
     assert focused(browser) == 'Cancel'
 
@@ -157,3 +156,11 @@ def test_every_page_that_a_problem_names_is_served(alone):
     texts = [path.read_text() for path in Path(options.ROOT, 'src').rglob('*.c') if re.match('health_|stuck_', path.name)]
     names = {name for text in texts for string in re.findall(r'"(.*)"', text) for name in re.findall(r'[a-z-]+\.md', string)}
     assert len(names) > 5 and {ask(alone, '/console/manual/' + name).status for name in names} == {200}
+
+
+def test_a_message_shows_commands_as_code_and_paths_as_they_are(browser, alone):
+    browser.open(url(alone, '#/history/'))
+    browser.find('main .error code', 'zkserver password')
+    browser.open(url(alone, '#/tree/`a`/read-me.md'))
+    browser.find('.znode .error', '/`a`/read-me.md')
+    assert browser.all('.znode .error a') == []

@@ -5,6 +5,7 @@ from pathlib import Path
 import pytest
 
 from console import content, incidents
+from console.browser import ENTER
 from console.content import url
 from harness import wire as w
 from harness.client import Client
@@ -15,7 +16,7 @@ from harness.web import ask, with_admin
 
 pytestmark = pytest.mark.browsers('chromium', 'firefox')
 
-DOWN, ENTER = '\ue015', '\ue007'
+DOWN = '\ue015'
 LINES = '''return Array.from(document.querySelectorAll(arguments[0]), (element) =>
     Math.round(element.offsetHeight / parseFloat(getComputedStyle(element).lineHeight)))'''
 

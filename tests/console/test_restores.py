@@ -59,6 +59,7 @@ def test_the_deletes_of_siblings_are_named_after_their_parent(browser, alone, cl
         client.delete(path)
     open_as_super(browser, alone, 'history/')
     browser.type('main input.find', ' /a \n')
+    browser.until(lambda: browser.driver.current_url.endswith('#/history/a'), 'the path without its spaces')
     assert browser.find('.past .delete .head').text.split()[:4] == ['3', 'deleted', 'below', '/a']
 
 

@@ -1,5 +1,5 @@
 // app.js -- shows the view that the address names, who is logged in, and the server's role.
-import { h } from "./dom.js";
+import { h, markFocus } from "./dom.js";
 import * as api from "./api.js";
 import * as loader from "./loader.js";
 import * as overview from "./overview.js";
@@ -62,7 +62,11 @@ document.querySelector(".skip").addEventListener("click", (event) => {
     main.focus();
 });
 api.onLogin(showMe);
-window.addEventListener("hashchange", show);
+window.addEventListener("hashchange", () => {
+    const restoreFocus = markFocus(main); // the link or button that has led here may be replaced
+    show();
+    restoreFocus();
+});
 
 // The heartbeat reads the overview, for the line in the head and for the first view.
 const heartbeat = loader.start({

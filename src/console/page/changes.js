@@ -146,7 +146,7 @@ export function open(main, path) {
                 log.begin();
             },
             fail: (refusal) => {
-                state.textContent = sentence(refusal.message);
+                state.replaceChildren(sentence(refusal.message));
                 if (!refusal.isTransient) source.interrupt(refusal);
             },
         });

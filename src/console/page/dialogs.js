@@ -1,5 +1,5 @@
 // dialogs.js -- asks for a login, or whether something is really meant.
-import { h, markFocus } from "./dom.js";
+import { h, markFocus, withCode } from "./dom.js";
 import * as api from "./api.js";
 
 const mainDialog = document.getElementById("dialog");
@@ -27,7 +27,7 @@ export function openForm(title, fields, button, submit, { danger = false, wide =
                 await submit(new FormData(form));
                 if (form.isConnected) dialog.close();
             } catch (refusal) {
-                error.textContent = sentence(refusal.message);
+                error.replaceChildren(sentence(refusal.message));
             }
             action.disabled = false;
             if (dialog.open && form.isConnected && document.activeElement === document.body)
@@ -58,9 +58,10 @@ loginDialog.addEventListener("close", () => {
     if (mainDialog.open) (mainDialog.querySelector("textarea, input") ?? mainDialog.querySelector(".buttons button")).focus();
 });
 
+/** An element with the message TEXT as a sentence. */
 export function sentence(text) {
     const whole = text.charAt(0).toUpperCase() + text.slice(1);
-    return /[.!?]$/.test(whole) ? whole : whole + ".";
+    return h("span", {}, withCode(/[.!?]$/.test(whole) ? whole : whole + "."));
 }
 
 export function field(label, input, hint) {
@@ -89,10 +90,8 @@ export function openLogin() {
         }), schemes[scheme][0])),
         certificate && !refusal ? h("p", {}, h("button", {
             type: "button",
-            onclick: async () => {
-                await api.loginByCertificate();
-                loginDialog.close();
-            },
+            onclick: () => api.loginByCertificate().then(() => loginDialog.close(),
+                (failure) => loginDialog.querySelector(".error")?.replaceChildren(sentence(failure.message))),
         }, "Use the certificate ", certificate)) : null,
     ], "Log in", (data) => api.login(data.get("scheme") || first, data.get("name"), data.get("password")), { dialog: loginDialog });
 }

@@ -128,11 +128,13 @@ export function endpoint(host, port) {
         port > 0 ? h("span", { class: "port" }, `:${port}`) : null);
 }
 
-/** A server's message, with the commands that it quotes in backticks shown as code, and links to the manual. */
+/** A server's message, with the commands that it quotes in backticks shown as code, and links to the manual.
+ * Paths stay as they are. */
 export function withCode(text) {
-    const withLinks = (words) => words.split(/\b([a-z-]+\.md)\b/).map((part, index) =>
-        (index % 2 === 1 ? h("a", { href: "/console/manual/" + part, target: "_blank" }, part) : part));
-    return (text || "").split(/`([^`]+)`/).map((part, index) => (index % 2 === 1 ? h("code", {}, part) : withLinks(part)));
+    return (text || "").split(/(\/\S*|`[^`]+`|\b[a-z-]+\.md\b)/).map((part, index) => {
+        if (index % 2 === 0 || part.startsWith("/")) return part;
+        return part.startsWith("`") ? h("code", {}, part.slice(1, -1)) : h("a", { href: "/console/manual/" + part, target: "_blank" }, part);
+    });
 }
 
 /** The NAME of a znode, with spaces that could be overlooked made visible. A percent-encoded name, as Dubbo has them,

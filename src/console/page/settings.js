@@ -67,7 +67,7 @@ export function open(main) {
         fail: (refusal) => {
             answer = { settings: [] };
             show();
-            count.textContent = sentence(refusal.message);
+            count.replaceChildren(sentence(refusal.message));
         },
     }).reload();
     return {};
