@@ -82,6 +82,16 @@ def test_a_znode_is_found_and_its_value_shown(browser, server):
     browser.find('.browser [role=treeitem]', 'n0399')
 
 
+@pytest.mark.parametrize('path', ['/services/orders', '/services/orders/missing'])
+def test_a_search_does_not_depend_on_how_much_of_the_tree_is_loaded(browser, server, path):
+    browser.open(url(server, '#/tree/'))
+    browser.driver.execute_script("""location.hash = "#/tree" + arguments[0];
+        dispatchEvent(new Event("hashchange"));
+        arguments[1].value = "4.11";
+        arguments[1].dispatchEvent(new KeyboardEvent("keydown", { key: "Enter" }));""", path, browser.find('.find'))
+    browser.find('.found', '1 child of /services/orders with')
+
+
 def test_a_missing_znode_is_said_to_be_missing(browser, server):
     browser.open(url(server, '#/tree/config/nothing'))
     browser.find('.znode .error', 'There is no znode /config/nothing.')

@@ -191,18 +191,28 @@ export function open(main, firstPath) {
         else source.reload();
     }
 
+    /** The children of PATH with WORD in their name. If PATH does not exist, its nearest ancestor is searched. */
+    async function searchChildren(get, path, word) {
+        try {
+            return { parent: path, page: await get("children", { path, search: word, limit: 50 }) };
+        } catch (refusal) {
+            if (refusal.status !== 404 || path === "/") throw refusal;
+            return searchChildren(get, steps(path).at(-2), word);
+        }
+    }
+
     /** Go to a path, or list the children of the chosen znode whose name has the word. */
     function lookUp() {
         const word = find.value.trim();
-        const parent = steps(chosen).findLast((step) => items.has(step));
+        const path = chosen;
         search?.close();
         fill(found, null, () => []);
         if (word.startsWith("/")) go(word.length > 1 ? word.replace(/\/+$/, "") : word);
         if (word.startsWith("/") || word === "") return;
         search = loader.source({
             element: found, everyMs: SEARCH_EVERY_MS,
-            read: ({ get }) => get("children", { path: parent, search: word, limit: 50 }),
-            show: (page) => fill(found, page, () => [
+            read: ({ get }) => searchChildren(get, path, word),
+            show: ({ parent, page }) => fill(found, [parent, page], () => [
                 h("p", {}, page.found === 0 ? `No child of ${parent} has “${word}” in its name.`
                     : `${plural(page.found, "child", "children")} of ${parent} with “${word}”${page.more ? ", the first 50" : ""}:`),
                 h("ul", {}, page.children.map((child) => h("li", {}, h("a", { href: treeLink(join(parent, child.name)) }, znodeName(child.name)))))]),
