@@ -207,6 +207,12 @@ void zk_client_submit(zk_client_t *client, const zk_client_request_t *request,
         zk_calls_fail_unsent(client, zk_client_end_code(client));
 }
 
+void zk_client_send(zk_client_t *client, int32_t opcode, const zk_record_desc_t *desc, const void *record,
+                    zk_client_done_fn_t *done, void *baton)
+{
+    zk_client_submit(client, &(zk_client_request_t){.opcode = opcode, .desc = desc, .record = record}, done, baton);
+}
+
 /* ---- answers ---- */
 
 static void remember_watch(zk_client_t *client, const call_t *call, int32_t code)

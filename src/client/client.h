@@ -156,6 +156,10 @@ void zk_client_pause(zk_client_t *client, bool pauses);
 void zk_client_submit(zk_client_t *client, const zk_client_request_t *request,
                       zk_client_done_fn_t *done, void *baton);
 
+/* The same for RECORD of kind DESC (NULL: no body), without a watch. */
+void zk_client_send(zk_client_t *client, int32_t opcode, const zk_record_desc_t *desc, const void *record,
+                    zk_client_done_fn_t *done, void *baton);
+
 /* The longest answer that a new client accepts; replies may be larger than jute.maxbuffer. */
 #define ZK_CLIENT_ANSWER_BYTES_MAX (64 * 1024 * 1024)
 

@@ -453,10 +453,8 @@ static void send_create_parent(zk_lock_t *lock)
 {
     zk_create_request_t record = {zk_str_n(lock->path.data, (size_t)lock->parent_bytes), zk_str(""), lock->options.acl,
                                   ZK_CREATE_CONTAINER};
-    zk_client_request_t request = {ZK_OP_CREATE_CONTAINER, &zk_record_create_request, &record,
-                                   ZK_STR_NULL,            ZK_WATCH_NONE,             ZK_STR_NULL};
 
-    zk_client_submit(lock->client, &request, on_answer, lock);
+    zk_client_send(lock->client, ZK_OP_CREATE_CONTAINER, &zk_record_create_request, &record, on_answer, lock);
 }
 
 static void send_errand(zk_lock_t *lock, lock_errand_t errand, int64_t now_ms)

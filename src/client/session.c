@@ -146,10 +146,7 @@ void zk_client_close(zk_client_t *client)
     client->is_closing = true;
     client->is_paused = false;
     if (client->phase == LINK_UP) {
-        zk_client_request_t request = {ZK_OP_CLOSE_SESSION, NULL,          NULL,
-                                       ZK_STR_NULL,         ZK_WATCH_NONE, ZK_STR_NULL};
-
-        zk_client_submit(client, &request, on_closed, &closed);
+        zk_client_send(client, ZK_OP_CLOSE_SESSION, NULL, NULL, on_closed, &closed);
         while (!closed && client->phase == LINK_UP && plat_monotonic_ms() < until)
             zk_client_step(client, until - plat_monotonic_ms());
     }

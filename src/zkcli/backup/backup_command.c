@@ -66,14 +66,9 @@ static void on_answer(void *baton, int32_t code, zk_str_t body);
 static void ask(transfer_t *transfer, int64_t from)
 {
     const zk_get_backup_request_t record = {from};
-    const zk_client_request_t request = {.opcode = ZK_OP_BACKUP,
-                                         .desc = &zk_record_get_backup_request,
-                                         .record = &record,
-                                         .raw = ZK_STR_NULL,
-                                         .watch = ZK_WATCH_NONE};
 
     transfer->waiting++;
-    zk_client_submit(transfer->client, &request, on_answer, transfer);
+    zk_client_send(transfer->client, ZK_OP_BACKUP, &zk_record_get_backup_request, &record, on_answer, transfer);
 }
 
 static void ask_for_more(transfer_t *transfer)
@@ -246,17 +241,12 @@ static int finish(transfer_t *transfer, zk_cli_backup_summary_t *summary)
 zk_backup_transfer_t *zk_backup_transfer_begin(zk_shell_t *shell, zk_client_t *client, const char *name, bool syncs)
 {
     const zk_sync_request_t root = {zk_str("/")};
-    const zk_client_request_t sync = {.opcode = ZK_OP_SYNC,
-                                      .desc = &zk_record_sync_request,
-                                      .record = &root,
-                                      .raw = ZK_STR_NULL,
-                                      .watch = ZK_WATCH_NONE};
     transfer_t *transfer = zk_calloc(1, sizeof(*transfer));
 
     *transfer = (transfer_t){.shell = shell, .client = client, .name = name, .arena = zk_arena_create()};
     if (syncs) {
         transfer->waiting++;
-        zk_client_submit(client, &sync, on_synced, transfer);
+        zk_client_send(client, ZK_OP_SYNC, &zk_record_sync_request, &root, on_synced, transfer);
     } else {
         ask(transfer, -1);
     }

@@ -163,12 +163,9 @@ static void ask_for_data(following_t *following, line_t *line)
     zk_arena_t *arena = zk_arena_create();
     zk_get_data_request_t record = {
         zk_client_path_absolute(zk_client_chroot(client), zk_str(line->path), arena), false};
-    zk_client_request_t request = {ZK_OP_GET_DATA, &zk_record_get_data_request,
-                                   &record,        ZK_STR_NULL,
-                                   ZK_WATCH_NONE,  ZK_STR_NULL};
 
     line->is_waiting = true;
-    zk_client_submit(client, &request, on_data, line);
+    zk_client_send(client, ZK_OP_GET_DATA, &zk_record_get_data_request, &record, on_data, line);
     zk_arena_destroy(arena);
 }
 

@@ -347,26 +347,19 @@ static void on_answer(void *baton, int32_t code, zk_str_t body)
     zk_free(task);
 }
 
-static void submit(source_reading_t *reading, int32_t opcode, const zk_record_desc_t *desc, const void *record,
-                   zk_client_done_fn_t *done, void *baton)
-{
-    const zk_client_request_t request = {opcode, desc, record, ZK_STR_NULL, ZK_WATCH_NONE, ZK_STR_NULL};
-
-    zk_client_submit(reading->source->client, &request, done, baton);
-}
-
 static void begin_task(source_reading_t *reading, source_task_t *task)
 {
     const zk_children_page_request_t page = {task->path, false, task->after, 0};
     const zk_get_data_request_t data = {task->path, false};
     const zk_get_acl_request_t acl = {task->path};
+    zk_client_t *client = reading->source->client;
 
     reading->under_way++;
     if (task->is_page) {
-        submit(reading, ZK_OP_CHILDREN_PAGE, &zk_record_children_page_request, &page, on_answer, task);
+        zk_client_send(client, ZK_OP_CHILDREN_PAGE, &zk_record_children_page_request, &page, on_answer, task);
     } else {
-        submit(reading, ZK_OP_GET_ACL, &zk_record_get_acl_request, &acl, on_acl, reading);
-        submit(reading, ZK_OP_GET_DATA, &zk_record_get_data_request, &data, on_answer, task);
+        zk_client_send(client, ZK_OP_GET_ACL, &zk_record_get_acl_request, &acl, on_acl, reading);
+        zk_client_send(client, ZK_OP_GET_DATA, &zk_record_get_data_request, &data, on_answer, task);
     }
 }
 
