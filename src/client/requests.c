@@ -85,25 +85,17 @@ zk_channel_t zk_client_channel(zk_client_t *client)
     return (zk_channel_t){submit_encoded, step, client};
 }
 
-/* A request without a watch. */
-static zk_client_request_t plain(int32_t opcode, const zk_record_desc_t *desc, const void *record)
+/* The read OPCODE of the absolute PATH, which leaves a watch if WATCH.  The requests of getData, exists and
+ * getChildren2 have the same fields. */
+static int32_t read_znode(zk_client_t *client, int32_t opcode, zk_str_t path, bool watch,
+                          const zk_record_desc_t *reply_desc, void *reply, zk_arena_t *arena)
 {
-    zk_client_request_t request = {opcode, desc, record, ZK_STR_NULL, ZK_WATCH_NONE, ZK_STR_NULL};
+    const zk_get_data_request_t record = {path, watch};
+    zk_client_request_t request = {opcode, &zk_record_get_data_request, &record, ZK_STR_NULL, ZK_WATCH_NONE, path};
 
-    return request;
-}
-
-static zk_client_request_t watching(int32_t opcode, const zk_record_desc_t *desc,
-                                    const void *record, bool watch, zk_watch_kind_t kind,
-                                    zk_str_t path)
-{
-    zk_client_request_t request = plain(opcode, desc, record);
-
-    if (watch) {
-        request.watch = kind;
-        request.watch_path = path;
-    }
-    return request;
+    if (watch)
+        request.watch = opcode == ZK_OP_GET_CHILDREN2 ? ZK_WATCH_CHILD : ZK_WATCH_DATA;
+    return call(client, &request, reply_desc, reply, arena);
 }
 
 static zk_str_t absolute(const zk_client_t *client, zk_str_t path, zk_arena_t *arena)
@@ -125,35 +117,21 @@ zk_acl_vector_t zk_client_acl_open(void)
     return open;
 }
 
-static bool flags_have_ttl(int32_t flags)
-{
-    return flags == ZK_CREATE_TTL || flags == ZK_CREATE_TTL_SEQUENTIAL;
-}
-
+/* The request of createTTL and the response of create2 begin with the fields of a plain create. */
 int32_t zk_client_create_node(zk_client_t *client, zk_str_t path, zk_str_t data,
                               zk_acl_vector_t acl, int32_t flags, int64_t ttl_ms, zk_str_t *created,
                               zk_arena_t *arena)
 {
-    zk_create_ttl_request_t ttl = {absolute(client, path, arena), data, acl, flags, ttl_ms};
-    zk_create_request_t create = {ttl.path, data, acl, flags};
-    zk_create_response_t reply = {{NULL, 0}};
-    zk_create2_response_t reply2;
-    zk_client_request_t request;
-    int32_t code;
+    zk_create_ttl_request_t record = {absolute(client, path, arena), data, acl, flags, ttl_ms};
+    int32_t opcode = flags == ZK_CREATE_TTL || flags == ZK_CREATE_TTL_SEQUENTIAL ? ZK_OP_CREATE_TTL
+                     : flags == ZK_CREATE_CONTAINER                              ? ZK_OP_CREATE_CONTAINER
+                                                                                 : ZK_OP_CREATE;
+    zk_create_response_t reply;
+    int32_t code =
+        zk_client_call(client, opcode, zk_opcode(opcode)->request, &record, &zk_record_create_response, &reply, arena);
 
-    if (flags_have_ttl(flags)) {
-        request = plain(ZK_OP_CREATE_TTL, &zk_record_create_ttl_request, &ttl);
-        code = call(client, &request, &zk_record_create2_response, &reply2, arena);
-    } else if (flags == ZK_CREATE_CONTAINER) {
-        request = plain(ZK_OP_CREATE_CONTAINER, &zk_record_create_request, &create);
-        code = call(client, &request, &zk_record_create2_response, &reply2, arena);
-    } else {
-        request = plain(ZK_OP_CREATE, &zk_record_create_request, &create);
-        code = call(client, &request, &zk_record_create_response, &reply, arena);
-        reply2.path = reply.path;
-    }
     if (code == ZK_CODE_OK && created != NULL)
-        *created = zk_client_path_relative(zk_client_chroot(client), reply2.path);
+        *created = zk_client_path_relative(zk_client_chroot(client), reply.path);
     return code;
 }
 
@@ -162,33 +140,28 @@ int32_t zk_client_delete(zk_client_t *client, zk_str_t path, int32_t version, zk
     /* The root is never deleted, chroot or not: the server refuses it, as for upstream's client. */
     bool is_root = zk_str_equal_c(path, "/");
     zk_delete_request_t record = {is_root ? path : absolute(client, path, arena), version};
-    zk_client_request_t request = plain(ZK_OP_DELETE, &zk_record_delete_request, &record);
 
-    return call(client, &request, NULL, NULL, arena);
+    return zk_client_call(client, ZK_OP_DELETE, &zk_record_delete_request, &record, NULL, NULL, arena);
 }
 
 int32_t zk_client_exists(zk_client_t *client, zk_str_t path, bool watch, zk_stat_t *stat,
                          zk_arena_t *arena)
 {
-    zk_exists_request_t record = {absolute(client, path, arena), watch};
-    zk_client_request_t request = watching(ZK_OP_EXISTS, &zk_record_exists_request, &record, watch,
-                                           ZK_WATCH_DATA, record.path);
     zk_exists_response_t reply;
-    int32_t code = call(client, &request, &zk_record_exists_response, &reply, arena);
+    int32_t code = read_znode(client, ZK_OP_EXISTS, absolute(client, path, arena), watch, &zk_record_exists_response,
+                              &reply, arena);
 
     if (code == ZK_CODE_OK)
         put_stat(stat, &reply.stat);
     return code;
 }
 
-int32_t zk_client_get_data(zk_client_t *client, zk_str_t path, bool watch, zk_str_t *data,
-                           zk_stat_t *stat, zk_arena_t *arena)
+/* PATH is absolute. */
+static int32_t get_data(zk_client_t *client, zk_str_t path, bool watch, zk_str_t *data, zk_stat_t *stat,
+                        zk_arena_t *arena)
 {
-    zk_get_data_request_t record = {absolute(client, path, arena), watch};
-    zk_client_request_t request = watching(ZK_OP_GET_DATA, &zk_record_get_data_request, &record,
-                                           watch, ZK_WATCH_DATA, record.path);
     zk_get_data_response_t reply;
-    int32_t code = call(client, &request, &zk_record_get_data_response, &reply, arena);
+    int32_t code = read_znode(client, ZK_OP_GET_DATA, path, watch, &zk_record_get_data_response, &reply, arena);
 
     if (code == ZK_CODE_OK) {
         *data = reply.data;
@@ -197,13 +170,19 @@ int32_t zk_client_get_data(zk_client_t *client, zk_str_t path, bool watch, zk_st
     return code;
 }
 
+int32_t zk_client_get_data(zk_client_t *client, zk_str_t path, bool watch, zk_str_t *data,
+                           zk_stat_t *stat, zk_arena_t *arena)
+{
+    return get_data(client, absolute(client, path, arena), watch, data, stat, arena);
+}
+
 int32_t zk_client_set_data(zk_client_t *client, zk_str_t path, zk_str_t data, int32_t version,
                            zk_stat_t *stat, zk_arena_t *arena)
 {
     zk_set_data_request_t record = {absolute(client, path, arena), data, version};
-    zk_client_request_t request = plain(ZK_OP_SET_DATA, &zk_record_set_data_request, &record);
     zk_set_data_response_t reply;
-    int32_t code = call(client, &request, &zk_record_set_data_response, &reply, arena);
+    int32_t code = zk_client_call(client, ZK_OP_SET_DATA, &zk_record_set_data_request, &record,
+                                  &zk_record_set_data_response, &reply, arena);
 
     if (code == ZK_CODE_OK)
         put_stat(stat, &reply.stat);
@@ -213,11 +192,9 @@ int32_t zk_client_set_data(zk_client_t *client, zk_str_t path, zk_str_t data, in
 int32_t zk_client_get_children(zk_client_t *client, zk_str_t path, bool watch,
                                zk_str_vector_t *children, zk_stat_t *stat, zk_arena_t *arena)
 {
-    zk_get_children2_request_t record = {absolute(client, path, arena), watch};
-    zk_client_request_t request = watching(ZK_OP_GET_CHILDREN2, &zk_record_get_children2_request,
-                                           &record, watch, ZK_WATCH_CHILD, record.path);
     zk_get_children2_response_t reply;
-    int32_t code = call(client, &request, &zk_record_get_children2_response, &reply, arena);
+    int32_t code = read_znode(client, ZK_OP_GET_CHILDREN2, absolute(client, path, arena), watch,
+                              &zk_record_get_children2_response, &reply, arena);
 
     if (code == ZK_CODE_OK) {
         *children = reply.children;
@@ -230,8 +207,8 @@ int32_t zk_client_get_page(zk_client_t *client, zk_str_t path, bool watch, zk_st
                            zk_children_page_response_t *page, zk_arena_t *arena)
 {
     zk_children_page_request_t record = {absolute(client, path, arena), watch, after, 0};
-    zk_client_request_t request =
-        watching(ZK_OP_CHILDREN_PAGE, &zk_record_children_page_request, &record, watch, ZK_WATCH_CHILD, record.path);
+    zk_client_request_t request = {ZK_OP_CHILDREN_PAGE, &zk_record_children_page_request, &record, ZK_STR_NULL,
+                                   watch ? ZK_WATCH_CHILD : ZK_WATCH_NONE, record.path};
     call_answer_t answer = send_and_wait(client, &request, arena);
 
     if (answer.code != ZK_CODE_OK)
@@ -243,9 +220,9 @@ int32_t zk_client_get_acl(zk_client_t *client, zk_str_t path, zk_acl_vector_t *a
                           zk_arena_t *arena)
 {
     zk_get_acl_request_t record = {absolute(client, path, arena)};
-    zk_client_request_t request = plain(ZK_OP_GET_ACL, &zk_record_get_acl_request, &record);
     zk_get_acl_response_t reply;
-    int32_t code = call(client, &request, &zk_record_get_acl_response, &reply, arena);
+    int32_t code = zk_client_call(client, ZK_OP_GET_ACL, &zk_record_get_acl_request, &record,
+                                  &zk_record_get_acl_response, &reply, arena);
 
     if (code == ZK_CODE_OK) {
         *acl = reply.acl;
@@ -258,9 +235,9 @@ int32_t zk_client_set_acl(zk_client_t *client, zk_str_t path, zk_acl_vector_t ac
                           zk_stat_t *stat, zk_arena_t *arena)
 {
     zk_set_acl_request_t record = {absolute(client, path, arena), acl, version};
-    zk_client_request_t request = plain(ZK_OP_SET_ACL, &zk_record_set_acl_request, &record);
     zk_set_acl_response_t reply;
-    int32_t code = call(client, &request, &zk_record_set_acl_response, &reply, arena);
+    int32_t code = zk_client_call(client, ZK_OP_SET_ACL, &zk_record_set_acl_request, &record,
+                                  &zk_record_set_acl_response, &reply, arena);
 
     if (code == ZK_CODE_OK)
         put_stat(stat, &reply.stat);
@@ -270,17 +247,16 @@ int32_t zk_client_set_acl(zk_client_t *client, zk_str_t path, zk_acl_vector_t ac
 int32_t zk_client_sync(zk_client_t *client, zk_str_t path, zk_arena_t *arena)
 {
     zk_sync_request_t record = {absolute(client, path, arena)};
-    zk_client_request_t request = plain(ZK_OP_SYNC, &zk_record_sync_request, &record);
 
-    return call(client, &request, NULL, NULL, arena);
+    return zk_client_call(client, ZK_OP_SYNC, &zk_record_sync_request, &record, NULL, NULL, arena);
 }
 
 int32_t zk_client_add_watch(zk_client_t *client, zk_str_t path, int32_t mode, zk_arena_t *arena)
 {
     zk_add_watch_request_t record = {absolute(client, path, arena), mode};
-    zk_client_request_t request = watching(
-        ZK_OP_ADD_WATCH, &zk_record_add_watch_request, &record, true,
-        mode == ZK_ADD_WATCH_RECURSIVE ? ZK_WATCH_RECURSIVE : ZK_WATCH_PERSISTENT, record.path);
+    zk_watch_kind_t kind = mode == ZK_ADD_WATCH_RECURSIVE ? ZK_WATCH_RECURSIVE : ZK_WATCH_PERSISTENT;
+    zk_client_request_t request = {
+        ZK_OP_ADD_WATCH, &zk_record_add_watch_request, &record, ZK_STR_NULL, kind, record.path};
 
     return call(client, &request, NULL, NULL, arena);
 }
@@ -299,8 +275,8 @@ int32_t zk_client_get_changes(zk_client_t *client, zk_str_t path, bool subtree, 
                               zk_changes_response_t *response, zk_arena_t *arena)
 {
     zk_changes_request_t record = {absolute(client, path, arena), subtree, after_zxid, 0};
-    zk_client_request_t request = plain(ZK_OP_CHANGES, &zk_record_changes_request, &record);
-    int32_t code = call(client, &request, &zk_record_changes_response, response, arena);
+    int32_t code = zk_client_call(client, ZK_OP_CHANGES, &zk_record_changes_request, &record,
+                                  &zk_record_changes_response, response, arena);
     int32_t i;
 
     for (i = 0; code == ZK_CODE_OK && i < response->changes.count; i++)
@@ -313,11 +289,9 @@ int32_t zk_client_count_descendants(zk_client_t *client, zk_str_t path, int32_t 
                                     zk_arena_t *arena)
 {
     zk_get_all_children_number_request_t record = {absolute(client, path, arena)};
-    zk_client_request_t request =
-        plain(ZK_OP_GET_ALL_CHILDREN_NUMBER, &zk_record_get_all_children_number_request, &record);
     zk_get_all_children_number_response_t reply;
-    int32_t code =
-        call(client, &request, &zk_record_get_all_children_number_response, &reply, arena);
+    int32_t code = zk_client_call(client, ZK_OP_GET_ALL_CHILDREN_NUMBER, &zk_record_get_all_children_number_request,
+                                  &record, &zk_record_get_all_children_number_response, &reply, arena);
 
     if (code == ZK_CODE_OK)
         *count = reply.total_number;
@@ -328,10 +302,9 @@ int32_t zk_client_get_ephemerals(zk_client_t *client, zk_str_t prefix, zk_str_ve
                                  zk_arena_t *arena)
 {
     zk_get_ephemerals_request_t record = {absolute(client, prefix, arena)};
-    zk_client_request_t request =
-        plain(ZK_OP_GET_EPHEMERALS, &zk_record_get_ephemerals_request, &record);
     zk_get_ephemerals_response_t reply;
-    int32_t code = call(client, &request, &zk_record_get_ephemerals_response, &reply, arena);
+    int32_t code = zk_client_call(client, ZK_OP_GET_EPHEMERALS, &zk_record_get_ephemerals_request, &record,
+                                  &zk_record_get_ephemerals_response, &reply, arena);
     int32_t i;
 
     if (code != ZK_CODE_OK)
@@ -346,9 +319,8 @@ int32_t zk_client_get_ephemerals(zk_client_t *client, zk_str_t prefix, zk_str_ve
 int32_t zk_client_whoami(zk_client_t *client, zk_client_info_vector_t *identities,
                          zk_arena_t *arena)
 {
-    zk_client_request_t request = plain(ZK_OP_WHO_AM_I, NULL, NULL);
     zk_whoami_response_t reply;
-    int32_t code = call(client, &request, &zk_record_whoami_response, &reply, arena);
+    int32_t code = zk_client_call(client, ZK_OP_WHO_AM_I, NULL, NULL, &zk_record_whoami_response, &reply, arena);
 
     if (code == ZK_CODE_OK)
         *identities = reply.client_info;
@@ -359,9 +331,8 @@ int32_t zk_client_remove_watches(zk_client_t *client, zk_str_t path, int32_t typ
                                  zk_arena_t *arena)
 {
     zk_remove_watches_request_t record = {absolute(client, path, arena), type};
-    zk_client_request_t request =
-        plain(ZK_OP_REMOVE_WATCHES, &zk_record_remove_watches_request, &record);
-    int32_t code = call(client, &request, NULL, NULL, arena);
+    int32_t code = zk_client_call(client, ZK_OP_REMOVE_WATCHES, &zk_record_remove_watches_request, &record, NULL, NULL,
+                                  arena);
 
     if (code != ZK_CODE_OK && !local)
         return code;
@@ -371,17 +342,7 @@ int32_t zk_client_remove_watches(zk_client_t *client, zk_str_t path, int32_t typ
 int32_t zk_client_get_config(zk_client_t *client, bool watch, zk_str_t *data, zk_stat_t *stat,
                              zk_arena_t *arena)
 {
-    zk_get_data_request_t record = {zk_str("/zookeeper/config"), watch};
-    zk_client_request_t request = watching(ZK_OP_GET_DATA, &zk_record_get_data_request, &record,
-                                           watch, ZK_WATCH_DATA, record.path);
-    zk_get_data_response_t reply;
-    int32_t code = call(client, &request, &zk_record_get_data_response, &reply, arena);
-
-    if (code == ZK_CODE_OK) {
-        *data = reply.data;
-        put_stat(stat, &reply.stat);
-    }
-    return code;
+    return get_data(client, zk_str("/zookeeper/config"), watch, data, stat, arena);
 }
 
 int32_t zk_client_reconfig(zk_client_t *client, zk_str_t joining, zk_str_t leaving,
@@ -389,9 +350,9 @@ int32_t zk_client_reconfig(zk_client_t *client, zk_str_t joining, zk_str_t leavi
                            zk_arena_t *arena)
 {
     zk_reconfig_request_t record = {joining, leaving, members, version};
-    zk_client_request_t request = plain(ZK_OP_RECONFIG, &zk_record_reconfig_request, &record);
     zk_get_data_response_t reply;
-    int32_t code = call(client, &request, &zk_record_get_data_response, &reply, arena);
+    int32_t code = zk_client_call(client, ZK_OP_RECONFIG, &zk_record_reconfig_request, &record,
+                                  &zk_record_get_data_response, &reply, arena);
 
     if (code == ZK_CODE_OK && config != NULL)
         *config = reply.data;
