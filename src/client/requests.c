@@ -50,14 +50,8 @@ static int32_t call(zk_client_t *client, const zk_client_request_t *request,
                     const zk_record_desc_t *reply_desc, void *reply, zk_arena_t *arena)
 {
     call_answer_t answer = send_and_wait(client, request, arena);
-    zk_reader_t reader;
 
-    if (answer.code != ZK_CODE_OK || reply_desc == NULL)
-        return answer.code;
-    reader = zk_reader(answer.body.data, zk_str_size(answer.body));
-    if (!zk_record_decode(reply_desc, reply, &reader, arena))
-        return ZK_CODE_MARSHALLING_ERROR;
-    return ZK_CODE_OK;
+    return reply_desc == NULL ? answer.code : zk_response_decode(reply_desc, reply, answer.code, answer.body, arena);
 }
 
 int32_t zk_client_call(zk_client_t *client, int32_t opcode, const zk_record_desc_t *desc, const void *record,

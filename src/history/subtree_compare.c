@@ -84,56 +84,46 @@ static void list(zk_subtree_t *put, const zk_znode_t *top)
 
 /* ---- answers ---- */
 
-static void failed(compare_t *compare, size_t i, int32_t code)
+/* Decode the response with CODE for item I into RECORD.  False if the znode is missing, or the read has failed. */
+static bool take_response(compare_t *compare, size_t i, int32_t code, zk_str_t body, const zk_record_desc_t *desc,
+                          void *record)
 {
-    if (compare->code != ZK_CODE_OK)
-        return;
-    compare->code = code;
-    compare->failed = i;
+    zk_arena_reset(compare->arena);
+    code = zk_response_decode(desc, record, code, body, compare->arena);
+    if (code != ZK_CODE_OK && code != ZK_CODE_NO_NODE && compare->code == ZK_CODE_OK) {
+        compare->code = code;
+        compare->failed = i;
+    }
+    return code == ZK_CODE_OK;
 }
 
 static void on_data(void *baton, size_t i, int32_t code, zk_str_t body)
 {
     compare_t *compare = baton;
     zk_subtree_item_t *item = &compare->put->items[i];
-    zk_reader_t reader = zk_reader(body.data, zk_str_size(body));
     zk_get_data_response_t answer;
 
-    zk_arena_reset(compare->arena);
-    if (code == ZK_CODE_NO_NODE) {
-        item->is_missing = true;
-    } else if (code != ZK_CODE_OK) {
-        failed(compare, i, code);
-    } else if (!zk_record_decode(&zk_record_get_data_response, &answer, &reader, compare->arena)) {
-        failed(compare, i, ZK_CODE_MARSHALLING_ERROR);
-    } else {
-        item->has_other_data =
-            !item->is_above && !zk_str_equal(answer.data, zk_znode_data(item->znode));
-        item->is_ephemeral_now = answer.stat.ephemeral_owner != 0;
-        item->version = answer.stat.version;
-        item->mzxid = answer.stat.mzxid;
-        item->counter = zk_stat_next_sequence(&answer.stat);
-    }
+    item->is_missing = code == ZK_CODE_NO_NODE;
+    if (!take_response(compare, i, code, body, &zk_record_get_data_response, &answer))
+        return;
+    item->has_other_data = !item->is_above && !zk_str_equal(answer.data, zk_znode_data(item->znode));
+    item->is_ephemeral_now = answer.stat.ephemeral_owner != 0;
+    item->version = answer.stat.version;
+    item->mzxid = answer.stat.mzxid;
+    item->counter = zk_stat_next_sequence(&answer.stat);
 }
 
 static void on_acl(void *baton, size_t i, int32_t code, zk_str_t body)
 {
     compare_t *compare = baton;
     zk_subtree_item_t *item = &compare->put->items[i];
-    zk_reader_t reader = zk_reader(body.data, zk_str_size(body));
     zk_get_acl_response_t answer;
 
-    zk_arena_reset(compare->arena);
-    if (code != ZK_CODE_OK) {
-        if (code != ZK_CODE_NO_NODE)
-            failed(compare, i, code);
-    } else if (!zk_record_decode(&zk_record_get_acl_response, &answer, &reader, compare->arena)) {
-        failed(compare, i, ZK_CODE_MARSHALLING_ERROR);
-    } else {
-        item->has_other_acl = !zk_acl_matches(&zk_znode_acl(item->znode)->acl, &answer.acl);
-        item->perms = zk_acl_perms(&answer.acl);
-        item->aversion = answer.stat.aversion;
-    }
+    if (!take_response(compare, i, code, body, &zk_record_get_acl_response, &answer))
+        return;
+    item->has_other_acl = !zk_acl_matches(&zk_znode_acl(item->znode)->acl, &answer.acl);
+    item->perms = zk_acl_perms(&answer.acl);
+    item->aversion = answer.stat.aversion;
 }
 
 static void ask_all(compare_t *compare)

@@ -2,6 +2,7 @@
 #include "wire/pipeline.h"
 
 #include "base/status.h"
+#include "wire/code.h"
 
 enum { REQUESTS_MAX = 1000, BYTES_MAX = 4 * 1024 * 1024 };
 
@@ -10,6 +11,13 @@ typedef struct pipeline_request {
     zk_pipeline_done_fn_t *done;
     size_t item, bytes;
 } pipeline_request_t;
+
+int32_t zk_response_decode(const zk_record_desc_t *desc, void *record, int32_t code, zk_str_t body, zk_arena_t *arena)
+{
+    zk_reader_t reader = zk_reader(body.data, zk_str_size(body));
+
+    return code != ZK_CODE_OK || zk_record_decode(desc, record, &reader, arena) ? code : ZK_CODE_MARSHALLING_ERROR;
+}
 
 static void on_response(void *baton, int32_t code, zk_str_t body)
 {

@@ -19,6 +19,9 @@ typedef struct zk_channel {
     void *owner;
 } zk_channel_t;
 
+/* Decode the BODY of a response with CODE as zk_record_decode does.  Returns CODE, or MARSHALLING_ERROR. */
+int32_t zk_response_decode(const zk_record_desc_t *desc, void *record, int32_t code, zk_str_t body, zk_arena_t *arena);
+
 /* The response to a request that was sent for ITEM.  It must not send another request. */
 typedef void zk_pipeline_done_fn_t(void *baton, size_t item, int32_t code, zk_str_t body);
 

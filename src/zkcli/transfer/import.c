@@ -98,10 +98,9 @@ static void on_source_read(void *baton, size_t item, int32_t code, zk_str_t body
 {
     zk_import_t *import = baton;
     const zk_import_removal_t *removal = &APR_ARRAY_IDX(import->removals, item, zk_import_removal_t);
-    zk_reader_t reader = zk_reader(body.data, zk_str_size(body));
     zk_stat_t now;
 
-    if (code != ZK_CODE_OK || !zk_record_decode(&zk_record_stat, &now, &reader, NULL) ||
+    if (zk_response_decode(&zk_record_stat, &now, code, body, NULL) != ZK_CODE_OK ||
         now.mzxid != removal->stat.mzxid || now.aversion != removal->stat.aversion)
         zk_import_fail(import, 0, code == ZK_CODE_OK || code == ZK_CODE_NO_NODE ? ZK_CODE_BAD_VERSION : code,
                        removal->path);

@@ -103,10 +103,8 @@ static compared_t *take_response(comparison_t *comparison, size_t item, int32_t 
                                  const zk_record_desc_t *desc, void *record)
 {
     compared_t *znode = &APR_ARRAY_IDX(comparison->group, item, compared_t);
-    zk_reader_t reader = zk_reader(body.data, zk_str_size(body));
 
-    if (code == ZK_CODE_OK && !zk_record_decode(desc, record, &reader, comparison->group_arena))
-        code = ZK_CODE_MARSHALLING_ERROR;
+    code = zk_response_decode(desc, record, code, body, comparison->group_arena);
     if (znode->code == ZK_CODE_OK)
         znode->code = code;
     return code == ZK_CODE_OK ? znode : NULL;

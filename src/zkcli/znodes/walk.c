@@ -273,17 +273,12 @@ static void on_children(void *baton, int32_t code, zk_str_t body)
 static void on_exists(void *baton, int32_t code, zk_str_t body)
 {
     entry_t *entry = baton;
-    zk_exists_response_t answer;
-    zk_reader_t reader = zk_reader(body.data, zk_str_size(body));
 
     if (!take_answer(entry, code))
         return;
-    if (!zk_record_decode(&zk_record_exists_response, &answer, &reader, NULL)) {
+    if (zk_response_decode(&zk_record_stat, &entry->stat, code, body, NULL) != ZK_CODE_OK)
         entry->code = ZK_CODE_MARSHALLING_ERROR;
-        return;
-    }
-    entry->stat = answer.stat;
-    entry->is_cut = answer.stat.num_children > 0;
+    entry->is_cut = entry->stat.num_children > 0;
 }
 
 static void on_data(void *baton, int32_t code, zk_str_t body)
@@ -374,38 +369,19 @@ static void ask_ahead(walk_t *walk)
 static int32_t fill_znode(entry_t *entry, zk_cli_znode_t *znode)
 {
     walk_t *walk = entry->walk;
-    zk_reader_t reader;
+    zk_get_data_response_t data = {.data = ZK_STR_NULL};
+    zk_get_acl_response_t acl = {.acl = {0, NULL}};
+    int32_t code = entry->code;
 
-    znode->path = path_of(entry);
-    znode->depth = entry->depth;
-    znode->is_last = entry->is_last;
-    znode->is_cut = entry->is_cut;
-    znode->parent = entry->has_parent ? &entry->parent : NULL;
-    znode->code = entry->code;
-    znode->stat = entry->stat;
-    znode->data = ZK_STR_NULL;
-    znode->acl.count = 0;
-    znode->acl.items = NULL;
     zk_arena_reset(walk->arena);
-    if (entry->code != ZK_CODE_OK)
-        return ZK_CODE_OK;
-    if (walk->options->wants_data) {
-        zk_get_data_response_t answer;
-
-        reader = zk_reader(zk_buffer_bytes(&entry->data), zk_buffer_size(&entry->data));
-        if (!zk_record_decode(&zk_record_get_data_response, &answer, &reader, walk->arena))
-            return ZK_CODE_MARSHALLING_ERROR;
-        znode->data = answer.data;
-    }
-    if (walk->options->wants_acl) {
-        zk_get_acl_response_t answer;
-
-        reader = zk_reader(zk_buffer_bytes(&entry->acl), zk_buffer_size(&entry->acl));
-        if (!zk_record_decode(&zk_record_get_acl_response, &answer, &reader, walk->arena))
-            return ZK_CODE_MARSHALLING_ERROR;
-        znode->acl = answer.acl;
-    }
-    return ZK_CODE_OK;
+    if (walk->options->wants_data)
+        code = zk_response_decode(&zk_record_get_data_response, &data, code, zk_buffer_str(&entry->data), walk->arena);
+    if (walk->options->wants_acl)
+        code = zk_response_decode(&zk_record_get_acl_response, &acl, code, zk_buffer_str(&entry->acl), walk->arena);
+    *znode = (zk_cli_znode_t){.path = path_of(entry), .depth = entry->depth, .is_last = entry->is_last,
+                              .is_cut = entry->is_cut, .code = entry->code, .stat = entry->stat, .data = data.data,
+                              .acl = acl.acl, .parent = entry->has_parent ? &entry->parent : NULL};
+    return entry->code == ZK_CODE_OK ? code : ZK_CODE_OK;
 }
 
 typedef struct walk_telling {

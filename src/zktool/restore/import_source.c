@@ -242,18 +242,15 @@ static void visit(const source_task_t *task, const zk_get_data_response_t *got, 
 static int32_t take_znode(const source_task_t *task, zk_str_t body)
 {
     source_reading_t *reading = task->reading;
-    zk_reader_t data_reader = zk_reader(body.data, zk_str_size(body));
-    zk_reader_t acl_reader = zk_reader(zk_buffer_bytes(&reading->acl_body), zk_buffer_size(&reading->acl_body));
     zk_get_data_response_t data;
     zk_get_acl_response_t acl;
+    int32_t code = zk_response_decode(&zk_record_get_acl_response, &acl, reading->acl_code,
+                                      zk_buffer_str(&reading->acl_body), reading->arena);
 
-    if (reading->acl_code != ZK_CODE_OK)
-        return reading->acl_code;
-    if (!zk_record_decode(&zk_record_get_data_response, &data, &data_reader, reading->arena) ||
-        !zk_record_decode(&zk_record_get_acl_response, &acl, &acl_reader, reading->arena))
-        return ZK_CODE_MARSHALLING_ERROR;
-    visit(task, &data, acl.acl);
-    return ZK_CODE_OK;
+    code = zk_response_decode(&zk_record_get_data_response, &data, code, body, reading->arena);
+    if (code == ZK_CODE_OK)
+        visit(task, &data, acl.acl);
+    return code;
 }
 
 /* ---- children ---- */
