@@ -83,7 +83,8 @@ static void prune(zk_import_t *import)
     zk_shell_t *shell = import->shell;
     const char *root = zk_import_target(import), *where = root;
     zk_str_t absolute = zk_client_path_absolute(import->batch.chroot, zk_str(root), shell->arena);
-    zk_cli_walk_t options = {.depth_max = -1, .title = "import", .without = absolute.length == 1 ? SYSTEM_PATH : NULL};
+    zk_cli_walk_t options = {
+        .needs_all = true, .depth_max = -1, .title = "import", .without = absolute.length == 1 ? SYSTEM_PATH : NULL};
     int32_t code;
 
     if (zk_cli_is_below(absolute, zk_str(SYSTEM_PATH)))

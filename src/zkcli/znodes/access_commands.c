@@ -98,14 +98,9 @@ static int set_acl_below(zk_shell_t *shell, const char *path, const char *text, 
     zk_buffer_t repeated = ZK_BUFFER_INIT; /* messages that were printed already */
     zk_arena_t *kept = zk_arena_create();
     zk_acl_vector_t acl;
-    zk_str_t data;
-    int32_t code =
-        zk_client_get_data(shell->client, zk_str(path), false, &data, NULL, shell->arena);
+    int32_t code = zk_cli_list_subtree(shell, path, false, keep_path, paths, &path);
     int i;
 
-    keep_path(shell, zk_str(path), paths);
-    if (code == ZK_CODE_OK)
-        code = zk_cli_visit_below(shell, path, false, keep_path, paths, &path);
     zk_cli_parse_acl(&acl, text, &repeated, kept);
     pipeline.baton = apr_pcalloc(shell->scratch, (size_t)paths->nelts * sizeof(code));
     for (i = 0; i < paths->nelts && code == ZK_CODE_OK; i++) {

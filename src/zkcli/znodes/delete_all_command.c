@@ -7,7 +7,6 @@
  * A server that announces the recursive remove of ClickHouse Keeper gets that in the place of the second walk, if the
  * subtree fits one transaction. */
 #include <inttypes.h>
-#include <apr_strings.h>
 
 #include "base/plat.h"
 #include "base/value.h"
@@ -34,7 +33,6 @@ typedef struct deletion {
     int64_t found;       /* znodes found by the first walk */
     int64_t found_bytes; /* what their deletes take in a transaction */
     int64_t deleted;     /* including those under way */
-    const char *refused; /* a znode whose children may not be listed, or NULL */
     zk_batch_t writes;
 } deletion_t;
 
@@ -44,11 +42,10 @@ static bool count_znode(zk_shell_t *shell, const zk_cli_znode_t *znode, void *ba
 {
     deletion_t *deletion = baton;
 
+    (void)shell;
     deletion->found++;
     deletion->found_bytes += ENTRY_BYTES + (int64_t)zk_str_size(znode->path);
-    if (znode->code != ZK_CODE_OK)
-        deletion->refused = apr_pstrdup(shell->scratch, znode->path.data);
-    return deletion->refused == NULL;
+    return true;
 }
 
 /* ---- the second walk ---- */
@@ -65,7 +62,7 @@ static bool delete_znode(void *baton, zk_batch_change_t *change)
 
 static int delete_tree(zk_shell_t *shell, deletion_t *deletion, const char *root)
 {
-    const zk_cli_walk_t options = {.depth_max = -1};
+    const zk_cli_walk_t options = {.needs_all = true, .depth_max = -1};
     zk_batch_t *writes = &deletion->writes;
     const char *where = "";
     int exit_code;
@@ -122,7 +119,7 @@ static bool remove_at_once(zk_shell_t *shell, const deletion_t *deletion, const 
 
 int zk_cli_run_delete_all(zk_shell_t *shell, const zk_arguments_t *arguments)
 {
-    zk_cli_walk_t options = {.depth_max = -1, .title = "deleteall"};
+    zk_cli_walk_t options = {.needs_all = true, .depth_max = -1, .title = "deleteall"};
     const char *text = zk_arguments_value(arguments, "b");
     deletion_t deletion = {.shell = shell, .batch = BATCH_DEFAULT};
     const char *where = "";
@@ -139,8 +136,6 @@ int zk_cli_run_delete_all(zk_shell_t *shell, const zk_arguments_t *arguments)
     code = zk_cli_walk(shell, root, &options, count_znode, &deletion, &where);
     if (code != ZK_CODE_OK)
         return zk_cli_finish(shell, code, where);
-    if (deletion.refused != NULL)
-        return zk_cli_finish(shell, ZK_CODE_NO_AUTH, deletion.refused);
     if (remove_at_once(shell, &deletion, root, text != NULL ? deletion.batch : INT32_MAX, &code))
         return zk_cli_finish(shell, code, root);
     return delete_tree(shell, &deletion, root);

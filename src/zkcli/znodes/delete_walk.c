@@ -17,7 +17,6 @@ typedef struct delete_walk {
     void *baton;
     apr_array_header_t *open; /* of open_znode_t, by depth */
     zk_buffer_t path;         /* of the last znode; those of the open ones are its prefixes */
-    int32_t code;
     bool goes_on;
 } delete_walk_t;
 
@@ -39,23 +38,22 @@ static bool visit(zk_shell_t *shell, const zk_cli_znode_t *znode, void *baton)
 {
     delete_walk_t *walk = baton;
 
-    walk->code = znode->code;
     close_down_to(walk, znode->depth);
     APR_ARRAY_PUSH(walk->open, open_znode_t) = (open_znode_t){
         zk_str_size(znode->path), znode->stat.version, walk->stays != NULL && walk->stays(shell, znode, walk->baton)};
     zk_buffer_clear(&walk->path);
     zk_buffer_append(&walk->path, znode->path.data, zk_str_size(znode->path));
-    return walk->goes_on && walk->code == ZK_CODE_OK;
+    return walk->goes_on;
 }
 
 int32_t zk_cli_walk_to_delete(zk_shell_t *shell, const char *root, const zk_cli_walk_t *options,
                               zk_cli_walk_fn_t *stays, zk_cli_delete_fn_t *remove, void *baton, const char **where)
 {
     delete_walk_t walk = {stays, remove, baton, apr_array_make(shell->scratch, 16, sizeof(open_znode_t)),
-                          ZK_BUFFER_INIT, ZK_CODE_OK, true};
+                          ZK_BUFFER_INIT, true};
     int32_t code = zk_cli_walk(shell, root, options, visit, &walk, where);
 
-    code = code != ZK_CODE_OK ? code : walk.code;
+    ZK_ASSERT(options->needs_all);
     if (code == ZK_CODE_OK && !plat_interrupt_seen() && !shell->output.has_failed)
         close_down_to(&walk, 0);
     zk_buffer_free(&walk.path);

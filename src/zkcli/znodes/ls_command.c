@@ -30,16 +30,11 @@ static int list_below_json(zk_shell_t *shell, const char *path, bool watch)
 {
     zk_buffer_t paths = ZK_BUFFER_INIT;
     zk_json_writer_t json;
-    zk_str_t data;
-    int32_t code =
-        zk_client_get_data(shell->client, zk_str(path), watch, &data, NULL, shell->arena);
+    int32_t code;
 
-    if (code == ZK_CODE_OK) {
-        zk_cli_begin_json(&json, &paths, zk_str(path));
-        zk_json_open_array(&json, "paths");
-        zk_json_text(&json, NULL, path);
-        code = zk_cli_visit_below(shell, path, watch, add_path_json, &json, &path);
-    }
+    zk_cli_begin_json(&json, &paths, zk_str(path));
+    zk_json_open_array(&json, "paths");
+    code = zk_cli_list_subtree(shell, path, watch, add_path_json, &json, &path);
     if (code == ZK_CODE_OK) {
         zk_json_close(&json);
         zk_cli_end_json(&json, NULL);
@@ -51,14 +46,8 @@ static int list_below_json(zk_shell_t *shell, const char *path, bool watch)
 
 static int list_below(zk_shell_t *shell, const char *path, bool watch)
 {
-    zk_str_t data;
-    int32_t code =
-        zk_client_get_data(shell->client, zk_str(path), watch, &data, NULL, shell->arena);
+    int32_t code = zk_cli_list_subtree(shell, path, watch, print_path, NULL, &path);
 
-    if (code == ZK_CODE_OK) {
-        print_path(shell, zk_str(path), NULL);
-        code = zk_cli_visit_below(shell, path, watch, print_path, NULL, &path);
-    }
     return zk_cli_finish(shell, code, path);
 }
 

@@ -133,7 +133,7 @@ static void find_limits(zk_shell_t *shell, zk_str_t path, void *baton)
     const char *end = strrchr(path.data, '/');
 
     if (below->found == NULL && strcmp(end, "/zookeeper_limits") == 0 &&
-        (size_t)(end - path.data) != strlen(below->path))
+        (size_t)(end - path.data) > strlen(below->path))
         below->found = apr_pstrmemdup(shell->scratch, path.data, (apr_size_t)(end - path.data));
 }
 
@@ -145,7 +145,9 @@ static const char *find_conflict(zk_shell_t *shell, const char *path, int32_t *c
     const char *slash = path;
     const char *where;
 
-    *code = zk_cli_visit_below(shell, below.path, false, find_limits, &below, &where);
+    *code = zk_cli_list_subtree(shell, below.path, false, find_limits, &below, &where);
+    if (*code == ZK_CODE_NO_NODE)
+        *code = ZK_CODE_OK;
     if (*code != ZK_CODE_OK)
         return NULL;
     if (below.found != NULL)

@@ -77,10 +77,6 @@ static entry_t *make_entry(walk_t *walk, zk_str_t path, int depth)
 
     entry->walk = walk;
     entry->depth = depth;
-    entry->names = ZK_BUFFER_INIT;
-    entry->after = ZK_BUFFER_INIT;
-    entry->data = ZK_BUFFER_INIT;
-    entry->acl = ZK_BUFFER_INIT;
     entry->size = zk_str_size(path);
     memcpy(entry->path, path.data, entry->size);
     return entry;
@@ -436,12 +432,12 @@ static bool visit_first(walk_t *walk, zk_cli_walk_fn_t *visit, void *baton, int3
 
     if (entry->code == ZK_CODE_NO_NODE && entry->depth > 0)
         return true;
-    if (entry->code != ZK_CODE_OK && (entry->code != ZK_CODE_NO_AUTH || entry->is_rest)) {
+    if (entry->code != ZK_CODE_OK && (entry->code != ZK_CODE_NO_AUTH || entry->is_rest || walk->options->needs_all)) {
         *code = entry->code;
         return false;
     }
     *code = fill_znode(entry, &znode);
-    if (*code != ZK_CODE_OK || !visit(walk->shell, &znode, baton))
+    if (*code != ZK_CODE_OK || (visit != NULL && !visit(walk->shell, &znode, baton)))
         return false;
     if (walk->options->child != NULL)
         *code = tell_children(walk, entry, baton);
@@ -517,42 +513,18 @@ int32_t zk_cli_walk(zk_shell_t *shell, const char *root, const zk_cli_walk_t *op
     return code;
 }
 
-/* ---- all descendants ---- */
-
-typedef struct walk_listing {
-    zk_cli_visit_fn_t *visit;
-    void *baton;
-    const char *refused; /* a znode that may not be listed, or NULL */
-} walk_listing_t;
-
-static bool list_znode(zk_shell_t *shell, const zk_cli_znode_t *znode, void *baton)
+int32_t zk_cli_list_subtree(zk_shell_t *shell, const char *root, bool watch, zk_cli_visit_fn_t *visit, void *baton,
+                            const char **where)
 {
-    walk_listing_t *listing = baton;
+    const zk_cli_walk_t options = {
+        .depth_max = -1, .title = "listing", .needs_all = true, .watches = watch, .child = visit};
+    zk_str_t data;
+    int32_t code = zk_client_get_data(shell->client, zk_str(root), watch, &data, NULL, shell->arena);
 
-    if (znode->code != ZK_CODE_OK)
-        listing->refused = apr_pstrdup(shell->scratch, znode->path.data);
-    return znode->code == ZK_CODE_OK;
-}
-
-static void list_child(zk_shell_t *shell, zk_str_t path, void *baton)
-{
-    walk_listing_t *listing = baton;
-
-    listing->visit(shell, path, listing->baton);
-}
-
-int32_t zk_cli_visit_below(zk_shell_t *shell, const char *root, bool watch,
-                           zk_cli_visit_fn_t *visit, void *baton, const char **where)
-{
-    zk_cli_walk_t options = {
-        .depth_max = -1, .title = "listing", .watches = watch, .child = list_child};
-    walk_listing_t listing = {visit, baton, NULL};
-    int32_t code = zk_cli_walk(shell, root, &options, list_znode, &listing, where);
-
-    if (code == ZK_CODE_NO_NODE) /* the root does not exist, so there are no znodes below it */
-        return ZK_CODE_OK;
-    if (code != ZK_CODE_OK || listing.refused == NULL)
+    *where = root;
+    if (code != ZK_CODE_OK)
         return code;
-    *where = listing.refused;
-    return ZK_CODE_NO_AUTH;
+    visit(shell, zk_str(root), baton);
+    code = zk_cli_walk(shell, root, &options, NULL, baton, where);
+    return code == ZK_CODE_NO_NODE ? ZK_CODE_OK : code; /* the root was deleted, so there are no znodes below it */
 }

@@ -39,6 +39,7 @@ typedef void zk_cli_visit_fn_t(zk_shell_t *shell, zk_str_t path, void *baton);
 typedef struct zk_cli_walk {
     bool wants_data;
     bool wants_acl;
+    bool needs_all;           /* a znode that cannot be read is a failure, NO_AUTH */
     bool watches;             /* leave a child watch on each znode */
     zk_cli_visit_fn_t *child; /* called for each child of a znode right after its visit, or NULL */
     int depth_max;            /* -1: no limit */
@@ -46,16 +47,16 @@ typedef struct zk_cli_walk {
     const char *title;        /* before the progress: "export"; NULL: VISIT shows its own */
 } zk_cli_walk_t;
 
-/* Visit ROOT and what is below it.  Output of VISIT is written during the walk.  Returns
+/* Visit ROOT and what is below it.  Output of VISIT, which may be NULL, is written during the walk.  Returns
  * ZK_CODE_OK, also when VISIT, Ctrl+C (plat_interrupt_seen) or a refused write ended it; else the
  * code of a failure and, in the scratch pool, the path in *WHERE. */
 int32_t zk_cli_walk(zk_shell_t *shell, const char *root, const zk_cli_walk_t *options,
                     zk_cli_walk_fn_t *visit, void *baton, const char **where);
 
-/* Visit the descendants of ROOT: all children of a znode before any grandchild, by name, leaving a
- * child watch on each znode where WATCH; none if ROOT does not exist.  Returns ZK_CODE_OK, or the
- * code of a listing that failed and in *WHERE its path. */
-int32_t zk_cli_visit_below(zk_shell_t *shell, const char *root, bool watch,
-                           zk_cli_visit_fn_t *visit, void *baton, const char **where);
+/* Visit ROOT and its descendants, as upstream's ls -R does: all children of a znode before any grandchild, by name,
+ * leaving a data watch on ROOT and a child watch on each znode where WATCH.  Returns ZK_CODE_OK, or the code of a read
+ * that failed and in *WHERE its path. */
+int32_t zk_cli_list_subtree(zk_shell_t *shell, const char *root, bool watch, zk_cli_visit_fn_t *visit, void *baton,
+                            const char **where);
 
 #endif
