@@ -10,6 +10,12 @@ static int compare_names(const void *a, const void *b)
     return zk_str_compare(*(const zk_str_t *)a, *(const zk_str_t *)b);
 }
 
+void zk_client_sort_names(zk_str_vector_t *names)
+{
+    if (names->count > 1)
+        qsort(names->items, (size_t)names->count, sizeof(*names->items), compare_names);
+}
+
 static void keep_sorted_after(zk_str_vector_t *names, zk_str_t after)
 {
     int32_t kept = 0;
@@ -18,8 +24,7 @@ static void keep_sorted_after(zk_str_vector_t *names, zk_str_t after)
         if (zk_str_compare(names->items[i], after) > 0)
             names->items[kept++] = names->items[i];
     names->count = kept;
-    if (kept > 1)
-        qsort(names->items, (size_t)kept, sizeof(*names->items), compare_names);
+    zk_client_sort_names(names);
 }
 
 bool zk_client_decode_page(zk_children_page_response_t *page, zk_str_t body, zk_str_t after, zk_arena_t *arena)

@@ -9,6 +9,9 @@
 #include "base/arena.h"
 #include "wire/records.h"
 
+/* Put NAMES into the order of pages. */
+void zk_client_sort_names(zk_str_vector_t *names);
+
 /* Decode BODY, the answer to a request for the page after AFTER (null: the first), as zk_record_decode does.  A whole
  * list becomes one page with all names after AFTER. */
 bool zk_client_decode_page(zk_children_page_response_t *page, zk_str_t body, zk_str_t after, zk_arena_t *arena);

@@ -8,6 +8,7 @@
 #include "base/base64.h"
 #include "base/utf8.h"
 #include "cli/print.h"
+#include "client/pages.h"
 #include "wire/code.h"
 #include "wire/opcode.h"
 
@@ -40,11 +41,6 @@ void zk_cli_print_stat(zk_buffer_t *out, const zk_stat_t *stat)
 
 /* ---- lists and ACLs ---- */
 
-static int compare_names(const void *a, const void *b)
-{
-    return zk_str_compare(*(const zk_str_t *)a, *(const zk_str_t *)b);
-}
-
 static void append_list(zk_buffer_t *out, const zk_str_vector_t *items)
 {
     int32_t i;
@@ -58,15 +54,9 @@ static void append_list(zk_buffer_t *out, const zk_str_vector_t *items)
     zk_buffer_append(out, "]\n", 2);
 }
 
-static void sort_names(zk_str_vector_t *items)
-{
-    if (items->count > 1)
-        qsort(items->items, (size_t)items->count, sizeof(items->items[0]), compare_names);
-}
-
 void zk_cli_print_list(zk_buffer_t *out, zk_str_vector_t *items)
 {
-    sort_names(items);
+    zk_client_sort_names(items);
     append_list(out, items);
 }
 

@@ -279,11 +279,6 @@ void zk_cli_print_line(zk_shell_t *shell, zk_str_t text)
         zk_shell_flush(shell);
 }
 
-int zk_cli_compare_names(const void *a, const void *b)
-{
-    return zk_str_compare(*(const zk_str_t *)a, *(const zk_str_t *)b);
-}
-
 bool zk_cli_is_below(zk_str_t path, zk_str_t root)
 {
     size_t size = zk_str_size(root);

@@ -97,9 +97,6 @@ void zk_cli_tell_if_closed(zk_shell_t *shell);
 /* Print TEXT as a line of a list, which may be long and is written in pieces. */
 void zk_cli_print_line(zk_shell_t *shell, zk_str_t text);
 
-/* For qsort of zk_str_t. */
-int zk_cli_compare_names(const void *a, const void *b);
-
 /* Is PATH equal to ROOT or below it?  False if ROOT is null. */
 bool zk_cli_is_below(zk_str_t path, zk_str_t root);
 

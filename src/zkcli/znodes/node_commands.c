@@ -1,10 +1,10 @@
 /* node_commands.c -- runs create, delete, get, set, stat and the commands that count znodes. */
-#include <stdlib.h>
 #include <string.h>
 #include <apr_strings.h>
 
 #include "base/value.h"
 #include "cli/print.h"
+#include "client/pages.h"
 #include "client/path.h"
 #include "client/requests.h"
 #include "zkcli/commands.h"
@@ -308,8 +308,7 @@ static void print_names(zk_shell_t *shell, zk_str_vector_t *names)
         zk_cli_print_list(&shell->out, names);
         return;
     }
-    if (names->count > 1)
-        qsort(names->items, (size_t)names->count, sizeof(zk_str_t), zk_cli_compare_names);
+    zk_client_sort_names(names);
     for (int32_t i = 0; i < names->count; i++)
         zk_cli_print_line(shell, names->items[i]);
 }
