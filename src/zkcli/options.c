@@ -2,11 +2,11 @@
 #include "zkcli/options.h"
 
 #include <string.h>
-#include <apr_env.h>
 #include <apr_lib.h>
 #include <apr_strings.h>
 
 #include "base/file.h"
+#include "base/plat.h"
 #include "base/value.h"
 #include "cli/nearest.h"
 #include "zkcli/commands.h"
@@ -73,19 +73,12 @@ const zk_program_t zk_cli_program = {&syntax, command_syntax, groups};
 
 /* ---- values ---- */
 
-const char *zk_cli_variable(const char *name, apr_pool_t *pool)
-{
-    char *text = NULL;
-
-    return apr_env_get(&text, name, pool) == APR_SUCCESS && *text != '\0' ? text : NULL;
-}
-
 /* The value of OPTION, or else of VARIABLE; *SOURCE is the one that has it. */
 static const char *find_value(const zk_arguments_t *arguments, const char *option, const char *variable,
                               const char **source, apr_pool_t *pool)
 {
     *source = zk_arguments_has(arguments, option) ? option : variable;
-    return *source == option ? zk_arguments_value(arguments, option) : zk_cli_variable(variable, pool);
+    return *source == option ? zk_arguments_value(arguments, option) : plat_environment(variable, pool);
 }
 
 static bool parse_log_level(zk_log_level_t *level, const char *text)
@@ -136,7 +129,7 @@ static bool take_variables(zk_cli_options_t *options, zk_arguments_t *arguments,
 
         for (char *at = variable; *at != '\0'; at++)
             *at = *at == '-' ? '_' : (char)apr_toupper(*at);
-        text = zk_cli_variable(variable, pool);
+        text = plat_environment(variable, pool);
         if (text == NULL || zk_arguments_has(arguments, name) || strstr(NOT_FOR_CONNECTION, word) != NULL ||
             (option->value == NULL && (zk_value_same_word(text, "false") || strcmp(text, "0") == 0)))
             continue;
@@ -154,7 +147,7 @@ static bool take_variables(zk_cli_options_t *options, zk_arguments_t *arguments,
 
 bool zk_cli_login_is_for(const zk_cli_options_t *options, const char *servers, apr_pool_t *pool, zk_note_t *note)
 {
-    const char *listed = options->login_variable != NULL ? zk_cli_variable("ZKCLI_SERVER", pool) : NULL;
+    const char *listed = options->login_variable != NULL ? plat_environment("ZKCLI_SERVER", pool) : NULL;
     char *rest;
 
     if (listed == NULL)

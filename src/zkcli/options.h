@@ -41,9 +41,6 @@ typedef struct zk_cli_options {
 bool zk_cli_parse_options(zk_cli_options_t *options, int argc, const char *const *argv,
                           zk_buffer_t *complaints, apr_pool_t *pool, zk_note_t *note);
 
-/* The value of the environment variable NAME; NULL if it is unset or empty. */
-const char *zk_cli_variable(const char *name, apr_pool_t *pool);
-
 /* False with a sentence in NOTE if a variable gives a login, and SERVERS has one that ZKCLI_SERVER does not list. */
 bool zk_cli_login_is_for(const zk_cli_options_t *options, const char *servers, apr_pool_t *pool, zk_note_t *note);
 

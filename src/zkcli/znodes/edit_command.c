@@ -2,7 +2,6 @@
  *
  * The file is removed only if its text is in the znode, is unchanged, or is empty. */
 #include <string.h>
-#include <apr_env.h>
 #include <apr_strings.h>
 #include <apr_thread_proc.h>
 
@@ -27,10 +26,10 @@ static bool is_text(const char *bytes, size_t size)
 /* The command line that opens FILE.  The editor is a path, which may have spaces, or a command with arguments. */
 static const char **editor_command(const char *file, apr_pool_t *pool)
 {
-    const char *editor = zk_cli_variable("VISUAL", pool), **argv;
+    const char *editor = plat_environment("VISUAL", pool), **argv;
     zk_command_words_t words = {1, &editor};
 
-    if (editor == NULL && (editor = zk_cli_variable("EDITOR", pool)) == NULL)
+    if (editor == NULL && (editor = plat_environment("EDITOR", pool)) == NULL)
         editor = plat_service_can_install() ? "notepad" : "vi";
     if (strpbrk(editor, "/\\") == NULL || zk_file_find(editor, pool, NULL) != APR_SUCCESS)
         zk_cli_split_line(&words, editor, false, pool);
