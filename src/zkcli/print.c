@@ -179,10 +179,10 @@ static size_t entry_length(const char *text, size_t size)
     return size;
 }
 
-void zk_cli_parse_acl(zk_acl_vector_t *acl, const char *text, zk_buffer_t *complaints,
+bool zk_cli_parse_acl(zk_acl_vector_t *acl, const char *text, zk_buffer_t *complaints,
                       zk_arena_t *arena)
 {
-    size_t size = strlen(text);
+    size_t size = strlen(text), reported = zk_buffer_size(complaints);
     size_t at = 0;
 
     acl->count = 0;
@@ -190,7 +190,7 @@ void zk_cli_parse_acl(zk_acl_vector_t *acl, const char *text, zk_buffer_t *compl
     while (size > 0 && text[size - 1] == ',')
         size--; /* empty parts at the end are dropped, others are reported */
     if (size == 0 && text[0] == ',')
-        return;
+        return false;
     while (at <= size) {
         size_t end = at + entry_length(text + at, size - at);
 
@@ -198,6 +198,7 @@ void zk_cli_parse_acl(zk_acl_vector_t *acl, const char *text, zk_buffer_t *compl
             acl->count++;
         at = end + 1;
     }
+    return acl->count > 0 && zk_buffer_size(complaints) == reported;
 }
 
 /* ---- events ---- */

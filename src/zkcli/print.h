@@ -50,8 +50,9 @@ void zk_cli_print_error(zk_buffer_t *out, int32_t code, const char *path, zk_dia
 void zk_cli_print_code(zk_buffer_t *out, int32_t code, const char *path);
 
 /* Parse `scheme:id:perms,...`; entries of another form, and unknown letters, are reported in
- * COMPLAINTS and skipped.  ACL may be empty afterwards.  Views into TEXT, entries in ARENA. */
-void zk_cli_parse_acl(zk_acl_vector_t *acl, const char *text, zk_buffer_t *complaints,
+ * COMPLAINTS and skipped.  ACL may be empty afterwards.  Views into TEXT, entries in ARENA.
+ * Returns whether there is an entry, and no complaint. */
+bool zk_cli_parse_acl(zk_acl_vector_t *acl, const char *text, zk_buffer_t *complaints,
                       zk_arena_t *arena);
 
 #endif

@@ -147,10 +147,7 @@ const char *zk_cli_input_holds(const zk_shell_t *shell)
 
 bool zk_cli_take_acl(zk_shell_t *shell, zk_acl_vector_t *acl, const char *text)
 {
-    size_t reported = zk_buffer_size(&shell->err);
-
-    zk_cli_parse_acl(acl, text, &shell->err, shell->arena);
-    if (!shell->options.is_quiet || (zk_buffer_size(&shell->err) == reported && acl->count > 0))
+    if (zk_cli_parse_acl(acl, text, &shell->err, shell->arena) || !shell->options.is_quiet)
         return true;
     zk_cli_refuse(shell, "the ACL is not valid; nothing was sent");
     return false;

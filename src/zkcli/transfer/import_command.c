@@ -30,13 +30,8 @@ static bool take_options(zk_import_t *import, const zk_arguments_t *arguments, z
                                      : "import: -s and --set-acls exclude each other";
     if (import->only_checks && import->only_shows)
         mistake = "import: -n and --diff exclude each other";
-    if (acl != NULL) {
-        size_t complaints = zk_buffer_size(&shell->err);
-
-        zk_cli_parse_acl(&import->default_acl, acl, &shell->err, arena);
-        if (import->default_acl.count == 0 || zk_buffer_size(&shell->err) > complaints)
-            mistake = "import: --default-acl needs entries of the form scheme:id:perms";
-    }
+    if (acl != NULL && !zk_cli_parse_acl(&import->default_acl, acl, &shell->err, arena))
+        mistake = "import: --default-acl needs entries of the form scheme:id:perms";
     if (mistake != NULL)
         zk_cli_refuse(shell, mistake);
     return mistake == NULL && zk_import_take_gap(import, arguments);

@@ -78,7 +78,6 @@ static void on_acl_set(void *codes, size_t item, int32_t code, zk_str_t body)
 static void finish_acl(zk_shell_t *shell, const char *path, zk_acl_vector_t acl, int32_t version, int32_t code)
 {
     if (code == ZK_CODE_CONNECTION_LOSS) {
-        zk_arena_reset(shell->arena);
         code = zk_client_set_acl(shell->client, zk_str(path), acl, version, NULL, shell->arena);
         if (code == ZK_CODE_NO_AUTH || code == ZK_CODE_BAD_VERSION) /* the first request may be the cause */
             code = ZK_CODE_CONNECTION_LOSS;
@@ -91,31 +90,24 @@ static void finish_acl(zk_shell_t *shell, const char *path, zk_acl_vector_t acl,
 
 /* setAcl -R: PATH and everything below it; znodes that refuse are named and skipped.  The whole
  * subtree is listed before the first change, because a change may forbid listing. */
-static int set_acl_below(zk_shell_t *shell, const char *path, const char *text, int32_t version)
+static int set_acl_below(zk_shell_t *shell, const char *path, zk_acl_vector_t acl, int32_t version)
 {
     apr_array_header_t *paths = apr_array_make(shell->scratch, 64, sizeof(const char *));
     zk_pipeline_t pipeline = {.channel = zk_client_channel(shell->client)};
-    zk_buffer_t repeated = ZK_BUFFER_INIT; /* messages that were printed already */
-    zk_arena_t *kept = zk_arena_create();
-    zk_acl_vector_t acl;
     int32_t code = zk_cli_list_subtree(shell, path, false, keep_path, paths, &path);
     int i;
 
-    zk_cli_parse_acl(&acl, text, &repeated, kept);
     pipeline.baton = apr_pcalloc(shell->scratch, (size_t)paths->nelts * sizeof(code));
     for (i = 0; i < paths->nelts && code == ZK_CODE_OK; i++) {
         zk_set_acl_request_t request = {zk_str(APR_ARRAY_IDX(paths, i, const char *)), acl, version};
 
         zk_cli_show_progress(shell, "setAcl: %d of %d znodes", i, paths->nelts);
-        zk_arena_reset(shell->arena);
         request.path = zk_client_path_absolute(zk_client_chroot(shell->client), request.path, shell->arena);
         zk_pipeline_send(&pipeline, ZK_OP_SET_ACL, &zk_record_set_acl_request, &request, on_acl_set, (size_t)i);
     }
     zk_pipeline_finish(&pipeline);
     for (i = 0; i < paths->nelts && code == ZK_CODE_OK; i++)
         finish_acl(shell, APR_ARRAY_IDX(paths, i, const char *), acl, version, ((int32_t *)pipeline.baton)[i]);
-    zk_buffer_free(&repeated);
-    zk_arena_destroy(kept);
     return zk_cli_finish(shell, code, path);
 }
 
@@ -143,7 +135,7 @@ int zk_cli_run_set_acl(zk_shell_t *shell, const zk_arguments_t *arguments)
         return ZK_CLI_FAILED;
     }
     if (zk_arguments_has(arguments, "R"))
-        return set_acl_below(shell, path, arguments->words[1], version);
+        return set_acl_below(shell, path, acl, version);
     code = zk_client_set_acl(shell->client, zk_str(path), acl, version, &stat, shell->arena);
     if (code == ZK_CODE_OK)
         zk_cli_print_stat_of_era(shell, arguments, &stat);

@@ -193,14 +193,12 @@ static zk_identities_t *identify_caller(zk_shell_t *shell, bool asks_server)
 /* Unlike upstream's setAcl, this tolerates no mistake in TEXT, which may be NULL. */
 static bool take_entries(zk_shell_t *shell, zk_acl_vector_t *acl, const char *text)
 {
-    size_t reported = zk_buffer_size(&shell->err);
-
-    if (text != NULL)
-        zk_cli_parse_acl(acl, text, &shell->err, shell->arena);
+    if (text != NULL && !zk_cli_parse_acl(acl, text, &shell->err, shell->arena))
+        return false;
     for (int32_t i = 0; i < acl->count; i++)
         if (acl->items[i].perms == 0)
             return false;
-    return text == NULL || (acl->count > 0 && zk_buffer_size(&shell->err) == reported);
+    return true;
 }
 
 int zk_cli_update_acl(zk_shell_t *shell, const zk_arguments_t *arguments)
