@@ -153,17 +153,25 @@ bool zk_cli_take_acl(zk_shell_t *shell, zk_acl_vector_t *acl, const char *text)
     return false;
 }
 
+bool zk_cli_take_number(zk_shell_t *shell, const zk_arguments_t *arguments, const char *name, int64_t min, int64_t max,
+                        int64_t *value, const char *mistake)
+{
+    const char *text = zk_arguments_value(arguments, name);
+
+    if (text == NULL || zk_value_parse_int(text, value, min, max))
+        return true;
+    zk_cli_refuse(shell, mistake);
+    return false;
+}
+
 bool zk_cli_take_version(zk_shell_t *shell, const zk_arguments_t *arguments, int word,
                          int32_t *version)
 {
-    const char *text = zk_arguments_value(arguments, "v");
     int64_t number = -1;
 
-    if (text != NULL && !zk_value_parse_int(text, &number, INT32_MIN, INT32_MAX)) {
-        zk_cli_refuse(shell, "-v must be an int value");
+    if (!zk_cli_take_number(shell, arguments, "v", INT32_MIN, INT32_MAX, &number, "-v must be an int value"))
         return false;
-    }
-    if (text == NULL && arguments->count > word &&
+    if (!zk_arguments_has(arguments, "v") && arguments->count > word &&
         !zk_value_parse_int(arguments->words[word], &number, INT32_MIN, INT32_MAX))
         number = -1;
     *version = (int32_t)number;

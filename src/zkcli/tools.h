@@ -60,6 +60,10 @@ bool zk_cli_take_acl(zk_shell_t *shell, zk_acl_vector_t *acl, const char *text);
 int32_t zk_cli_create_with_parents(zk_shell_t *shell, zk_str_t path, zk_str_t data, const zk_acl_vector_t *acl,
                                    const char **where);
 
+/* Read the option NAME, if it is given, as a number from MIN to MAX into *VALUE.  False after printing MISTAKE. */
+bool zk_cli_take_number(zk_shell_t *shell, const zk_arguments_t *arguments, const char *name, int64_t min, int64_t max,
+                        int64_t *value, const char *mistake);
+
 /* The version to expect: option -v, else positional WORD (the form of 3.4) if it is a number, else
  * -1.  False after printing an error. */
 bool zk_cli_take_version(zk_shell_t *shell, const zk_arguments_t *arguments, int word,

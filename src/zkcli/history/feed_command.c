@@ -4,7 +4,6 @@
 #include <apr_strings.h>
 
 #include "base/plat.h"
-#include "base/value.h"
 #include "client/client.h"
 #include "client/requests.h"
 #include "survey/writers.h"
@@ -31,22 +30,15 @@ typedef struct request {
 bool zk_cli_take_limits(int64_t *left, int64_t *until_ms, zk_shell_t *shell, const zk_arguments_t *arguments,
                         const char *items)
 {
-    const char *count = zk_arguments_value(arguments, "n");
-    const char *seconds = zk_arguments_value(arguments, "t");
-    int64_t number = 0;
+    int64_t seconds = 0;
 
-    *left = *until_ms = INT64_MAX;
-    if (count != NULL && !zk_value_parse_int(count, left, 1, INT64_MAX)) {
-        zk_cli_refuse(shell, apr_psprintf(shell->scratch, "-n must be a number of %s, at least 1", items));
+    *left = INT64_MAX;
+    if (!zk_cli_take_number(shell, arguments, "n", 1, INT64_MAX, left,
+                            apr_psprintf(shell->scratch, "-n must be a number of %s, at least 1", items)) ||
+        !zk_cli_take_number(shell, arguments, "t", 1, INT32_MAX, &seconds,
+                            "-t must be a number of seconds, at least 1"))
         return false;
-    }
-    if (seconds != NULL) {
-        if (!zk_value_parse_int(seconds, &number, 1, INT32_MAX)) {
-            zk_cli_refuse(shell, "-t must be a number of seconds, at least 1");
-            return false;
-        }
-        *until_ms = plat_monotonic_ms() + number * 1000;
-    }
+    *until_ms = seconds > 0 ? plat_monotonic_ms() + seconds * 1000 : INT64_MAX;
     return true;
 }
 

@@ -4,7 +4,6 @@
 #include <inttypes.h>
 
 #include "base/plat.h"
-#include "base/value.h"
 #include "client/path.h"
 #include "client/requests.h"
 #include "wire/code.h"
@@ -22,15 +21,9 @@ enum {
 
 bool zk_import_take_gap(zk_import_t *import, const zk_arguments_t *arguments)
 {
-    const char *text = zk_arguments_value(arguments, "g");
-    int64_t gap = GAP_DEFAULT;
-
-    if (text != NULL && !zk_value_parse_int(text, &gap, 0, INT32_MAX)) {
-        zk_cli_refuse(import->shell, "-g argument must be an int value");
-        return false;
-    }
-    import->gap_max = (int32_t)gap;
-    return true;
+    import->gap_max = GAP_DEFAULT;
+    return zk_cli_take_number(import->shell, arguments, "g", 0, INT32_MAX, &import->gap_max,
+                              "-g argument must be an int value");
 }
 
 static bool goes_on(zk_import_t *import)

@@ -42,7 +42,7 @@ typedef struct zk_import {
     bool is_generated;    /* the user has never seen the lines, so their numbers mean nothing */
     bool skips, overwrites, sets_acls, prunes, takes_ephemerals, makes_parents;
     bool only_checks, only_shows, as_json;
-    int32_t gap_max;
+    int64_t gap_max;
     zk_acl_vector_t default_acl;        /* no entries: that of the parent */
     const apr_array_header_t *removals; /* of mv, parents first: deleted in the same, single request; or NULL */
 

@@ -6,7 +6,6 @@
 #include <apr_strings.h>
 
 #include "base/plat.h"
-#include "base/value.h"
 #include "cli/print.h"
 #include "client/requests.h"
 #include "zkcli/commands.h"
@@ -19,15 +18,10 @@ enum { DEPTH_MAX = 1000000 };
 
 /* Read option NAME as a number from 0 to MAX into *VALUE; false after printing an error. */
 static bool take_number(zk_shell_t *shell, const zk_arguments_t *arguments, const char *name,
-                        int64_t max, int64_t *value)
+                        int max, int64_t *value)
 {
-    const char *text = zk_arguments_value(arguments, name);
-
-    if (text == NULL || zk_value_parse_int(text, value, 0, max))
-        return true;
-    zk_buffer_printf(&shell->err, "-%s must be a number from 0 to %" PRId64 "\n", name, max);
-    zk_cli_fail(shell, ZK_CLI_USAGE);
-    return false;
+    return zk_cli_take_number(shell, arguments, name, 0, max, value,
+                              apr_psprintf(shell->scratch, "-%s must be a number from 0 to %d", name, max));
 }
 
 /* Report the end of a walk with CODE, in which REFUSED znodes could not be read. */
