@@ -30,17 +30,24 @@ typedef struct feeder {
     apr_file_t *file;
 } feeder_t;
 
+static chunk_t *read_chunk(apr_file_t *file)
+{
+    chunk_t *chunk = zk_malloc(sizeof(*chunk) + CHUNK_BYTES);
+    apr_size_t size = CHUNK_BYTES;
+
+    chunk->rv = apr_file_read(file, chunk->bytes, &size);
+    chunk->size = chunk->rv == APR_SUCCESS ? size : 0;
+    return chunk;
+}
+
 static void read_chunks(void *baton)
 {
     feeder_t *feeder = baton;
     bool has_ended = false;
 
     while (!has_ended) {
-        chunk_t *chunk = zk_malloc(sizeof(*chunk) + CHUNK_BYTES);
-        apr_size_t size = CHUNK_BYTES;
+        chunk_t *chunk = read_chunk(feeder->file);
 
-        chunk->rv = apr_file_read(feeder->file, chunk->bytes, &size);
-        chunk->size = chunk->rv == APR_SUCCESS ? size : 0;
         has_ended = chunk->size == 0;
         if (zk_queue_put_wait(feeder->chunks, chunk) != APR_SUCCESS) {
             zk_free(chunk);
@@ -69,63 +76,67 @@ static apr_status_t open_input(zk_cli_lines_t *lines)
 
 apr_status_t zk_cli_lines_open(zk_cli_lines_t *lines, zk_shell_t *shell, const char *name)
 {
-    memset(lines, 0, sizeof(*lines));
-    lines->shell = shell;
-    lines->buffer = ZK_BUFFER_INIT;
+    *lines = (zk_cli_lines_t){.shell = shell};
     if (name == NULL)
         return open_input(lines);
     return apr_file_open(&lines->file, name, APR_FOPEN_READ | APR_FOPEN_BINARY,
                          APR_FPROT_OS_DEFAULT, shell->scratch);
 }
 
-/* Add SIZE bytes of the input to the buffer; 0 is its end. */
-static void append(zk_cli_lines_t *lines, const char *bytes, size_t size)
+/* Wait for the next part of standard input; NULL after Ctrl+C. */
+static chunk_t *take_chunk(zk_cli_lines_t *lines)
 {
-    if (lines->is_text)
-        zk_transcoder_feed(&lines->transcoder, &lines->buffer, bytes, size);
-    else
-        zk_buffer_append(&lines->buffer, bytes, size);
-}
+    void *chunk;
 
-/* Get the next part of standard input; waits for it. */
-static void take_chunk(zk_cli_lines_t *lines)
-{
-    chunk_t *chunk;
-    void *item;
-
-    while (zk_queue_take_some(lines->chunks, &item, 1) == 0) {
-        if (plat_interrupt_seen()) {
-            lines->has_ended = true;
-            return;
-        }
+    while (zk_queue_take_some(lines->chunks, &chunk, 1) == 0) {
+        if (plat_interrupt_seen())
+            return NULL;
         if (zk_queue_sleep(lines->chunks))
             zk_client_step(lines->shell->client, STEP_MS);
     }
-    chunk = item;
-    append(lines, chunk->bytes, chunk->size);
-    lines->has_ended = chunk->size == 0;
+    return chunk;
+}
+
+static void read_more(zk_cli_lines_t *lines)
+{
+    chunk_t *chunk = lines->chunks != NULL ? take_chunk(lines) : read_chunk(lines->file);
+
+    lines->has_ended = chunk == NULL || chunk->size == 0;
+    if (chunk == NULL)
+        return;
+    if (lines->is_text)
+        zk_transcoder_feed(&lines->transcoder, &lines->buffer, chunk->bytes, chunk->size);
+    else
+        zk_buffer_append(&lines->buffer, chunk->bytes, chunk->size);
     if (lines->has_ended && !APR_STATUS_IS_EOF(chunk->rv))
         lines->rv = chunk->rv;
     zk_free(chunk);
 }
 
-static void read_more(zk_cli_lines_t *lines)
+/* Move a spool of more than KEEP bytes to its file.  That has no name, so it cannot outlive the process. */
+static void spill(zk_cli_lines_t *lines, size_t keep)
 {
-    apr_size_t size = CHUNK_BYTES;
-    apr_status_t rv;
-    char *bytes;
+    apr_pool_t *pool = lines->shell->scratch;
+    apr_status_t rv = lines->rv;
+    const char *directory;
 
-    if (lines->chunks != NULL) {
-        take_chunk(lines);
+    if (zk_buffer_size(&lines->spool) <= keep)
         return;
+    if (rv == APR_SUCCESS && lines->spool_file == NULL && (rv = apr_temp_dir_get(&directory, pool)) == APR_SUCCESS) {
+        char *path = apr_pstrcat(pool, directory, "/zkcli-XXXXXX", NULL);
+
+        rv = apr_file_mktemp(&lines->spool_file, path,
+                             APR_FOPEN_CREATE | APR_FOPEN_EXCL | APR_FOPEN_READ | APR_FOPEN_WRITE | APR_FOPEN_BINARY,
+                             pool);
+        if (rv == APR_SUCCESS)
+            (void)apr_file_remove(path, pool);
     }
-    bytes = zk_malloc(CHUNK_BYTES);
-    rv = apr_file_read(lines->file, bytes, &size);
-    append(lines, bytes, rv == APR_SUCCESS ? size : 0);
-    zk_free(bytes);
-    lines->has_ended = rv != APR_SUCCESS;
-    if (rv != APR_SUCCESS && !APR_STATUS_IS_EOF(rv))
-        lines->rv = rv;
+    if (rv == APR_SUCCESS)
+        rv = apr_file_write_full(lines->spool_file, zk_buffer_bytes(&lines->spool), zk_buffer_size(&lines->spool),
+                                 NULL);
+    lines->is_spool_broken |= rv != lines->rv;
+    lines->rv = rv;
+    zk_buffer_clear(&lines->spool);
 }
 
 bool zk_cli_lines_next(zk_cli_lines_t *lines, zk_str_t *line)
@@ -149,8 +160,10 @@ bool zk_cli_lines_next(zk_cli_lines_t *lines, zk_str_t *line)
             *line = zk_str_n((const char *)bytes, length);
             lines->taken = length + (end != NULL ? 1 : 0);
             lines->number++;
-            if (lines->copies)
-                zk_cli_lines_spool(lines, bytes, lines->taken);
+            if (lines->copies) {
+                zk_buffer_append(&lines->spool, bytes, lines->taken);
+                spill(lines, SPOOL_BYTES_MAX);
+            }
             return true;
         }
         if (lines->has_ended)
@@ -182,35 +195,10 @@ void zk_cli_lines_allow_rewind(zk_cli_lines_t *lines)
                     info.filetype != APR_REG;
 }
 
-/* Move the spool to its file.  That has no name, so it cannot outlive the process. */
-static void spill(zk_cli_lines_t *lines)
+void zk_cli_lines_add(zk_cli_lines_t *lines, const zk_export_line_t *line)
 {
-    apr_pool_t *pool = lines->shell->scratch;
-    apr_status_t rv = lines->rv;
-    const char *directory;
-
-    if (rv == APR_SUCCESS && lines->spool_file == NULL && (rv = apr_temp_dir_get(&directory, pool)) == APR_SUCCESS) {
-        char *path = apr_pstrcat(pool, directory, "/zkcli-XXXXXX", NULL);
-
-        rv = apr_file_mktemp(&lines->spool_file, path,
-                             APR_FOPEN_CREATE | APR_FOPEN_EXCL | APR_FOPEN_READ | APR_FOPEN_WRITE | APR_FOPEN_BINARY,
-                             pool);
-        if (rv == APR_SUCCESS)
-            (void)apr_file_remove(path, pool);
-    }
-    if (rv == APR_SUCCESS && zk_buffer_size(&lines->spool) > 0)
-        rv = apr_file_write_full(lines->spool_file, zk_buffer_bytes(&lines->spool), zk_buffer_size(&lines->spool),
-                                 NULL);
-    lines->is_spool_broken |= rv != lines->rv;
-    lines->rv = rv;
-    zk_buffer_clear(&lines->spool);
-}
-
-void zk_cli_lines_spool(zk_cli_lines_t *lines, const void *bytes, size_t size)
-{
-    zk_buffer_append(&lines->spool, bytes, size);
-    if (zk_buffer_size(&lines->spool) > SPOOL_BYTES_MAX)
-        spill(lines);
+    zk_export_write(&lines->spool, line);
+    spill(lines, SPOOL_BYTES_MAX);
 }
 
 void zk_cli_lines_rewind(zk_cli_lines_t *lines)
@@ -218,7 +206,7 @@ void zk_cli_lines_rewind(zk_cli_lines_t *lines)
     apr_off_t start = 0;
 
     if (lines->spool_file != NULL)
-        spill(lines);
+        spill(lines, 0);
     if (lines->copies && lines->file != NULL)
         apr_file_close(lines->file);
     if (lines->copies || lines->file == NULL)

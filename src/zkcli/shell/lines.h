@@ -10,6 +10,7 @@
 #include "base/bytes.h"
 #include "base/decode.h"
 #include "base/queue.h"
+#include "cli/export.h"
 #include "zkcli/shell/shell.h"
 
 typedef struct zk_cli_lines {
@@ -44,8 +45,8 @@ apr_status_t zk_cli_lines_read_all(zk_cli_lines_t *lines, size_t bytes_max);
 /* Before the first line: copy the lines that are returned, unless the input is a file that can be read twice. */
 void zk_cli_lines_allow_rewind(zk_cli_lines_t *lines);
 
-/* Add SIZE BYTES to that copy.  Lines that were never opened return only those, after a rewind. */
-void zk_cli_lines_spool(zk_cli_lines_t *lines, const void *bytes, size_t size);
+/* Add LINE of an export to that copy.  Lines that were never opened return only those, after a rewind. */
+void zk_cli_lines_add(zk_cli_lines_t *lines, const zk_export_line_t *line);
 
 /* Start again at the beginning.  A failure is in `rv`. */
 void zk_cli_lines_rewind(zk_cli_lines_t *lines);

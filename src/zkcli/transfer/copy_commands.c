@@ -9,7 +9,6 @@
 
 typedef struct subtree_copy {
     zk_import_t import;
-    zk_buffer_t line;
     apr_array_header_t *removals; /* NULL for cp */
     size_t bytes;
 } subtree_copy_t;
@@ -33,9 +32,7 @@ static bool take_znode(void *baton, const zk_export_line_t *line, const zk_stat_
             return false;
         }
     }
-    zk_buffer_clear(&copy->line);
-    zk_export_write(&copy->line, line);
-    zk_cli_lines_spool(&import->lines, zk_buffer_bytes(&copy->line), zk_buffer_size(&copy->line));
+    zk_cli_lines_add(&import->lines, line);
     return true;
 }
 
@@ -63,7 +60,6 @@ static int copy_subtree(zk_shell_t *shell, const zk_arguments_t *arguments, bool
     if (moves)
         copy.import.removals = copy.removals = apr_array_make(shell->scratch, 16, sizeof(zk_import_removal_t));
     is_read = zk_export_walk(&walk, take_znode, &copy);
-    zk_buffer_free(&copy.line);
     zk_cli_lines_rewind(&copy.import.lines);
     if (is_read)
         return zk_import_run(&copy.import);

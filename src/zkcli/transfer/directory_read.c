@@ -10,7 +10,7 @@
 
 typedef struct directory_reader {
     zk_cli_lines_t *lines;
-    zk_buffer_t line;
+    zk_buffer_t path; /* of the entry that is read */
     int64_t entries;
     zk_note_t *note;
 } directory_reader_t;
@@ -42,9 +42,7 @@ static apr_status_t add_znode(directory_reader_t *reader, const char *path, cons
     if (type == APR_REG && (rv = zk_file_read(&data, &size, file, bytes_max, pool, reader->note)) != APR_SUCCESS)
         return rv;
     line.data = type == APR_REG ? zk_str_n(data, size) : ZK_STR_NULL;
-    zk_buffer_clear(&reader->line);
-    zk_export_write(&reader->line, &line);
-    zk_cli_lines_spool(reader->lines, zk_buffer_bytes(&reader->line), zk_buffer_size(&reader->line));
+    zk_cli_lines_add(reader->lines, &line);
     return APR_SUCCESS;
 }
 
@@ -63,11 +61,11 @@ static apr_status_t read_entry(directory_reader_t *reader, const char *directory
 
     if (rv != APR_SUCCESS)
         return rv;
-    zk_buffer_clear(&reader->line);
-    zk_buffer_printf(&reader->line, "%s", prefix);
-    is_complete = zk_cli_decode_name(&reader->line, name);
-    path = apr_pstrmemdup(pool, (const char *)zk_buffer_bytes(&reader->line), zk_buffer_size(&reader->line));
-    if (strlen(path) != zk_buffer_size(&reader->line) || strchr(path + strlen(prefix), '/') != NULL ||
+    zk_buffer_clear(&reader->path);
+    zk_buffer_printf(&reader->path, "%s", prefix);
+    is_complete = zk_cli_decode_name(&reader->path, name);
+    path = apr_pstrmemdup(pool, (const char *)zk_buffer_bytes(&reader->path), zk_buffer_size(&reader->path));
+    if (strlen(path) != zk_buffer_size(&reader->path) || strchr(path + strlen(prefix), '/') != NULL ||
         (is_complete ? !zk_client_path_check(zk_str(path), false, &why) : type != APR_DIR))
         return zk_note(reader->note, APR_EGENERAL, "the name of '%s' is not that of a znode: %s", file, why.text);
     if (!is_complete)
@@ -109,7 +107,7 @@ apr_status_t zk_cli_directory_read(zk_cli_lines_t *lines, const char *path, bool
 
     if (rv == APR_SUCCESS)
         rv = read_entries(&reader, path, "/", pool);
-    zk_buffer_free(&reader.line);
+    zk_buffer_free(&reader.path);
     zk_cli_lines_rewind(lines);
     if (rv == APR_SUCCESS && reader.entries == 0 && needs_content)
         return zk_note(note, APR_EGENERAL, "'%s' is empty, so --prune would delete everything", path);
