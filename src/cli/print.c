@@ -9,6 +9,7 @@
 #include "base/base64.h"
 #include "base/plat.h"
 #include "base/utf8.h"
+#include "client/requests.h"
 #include "wire/opcode.h"
 
 /* ---- times ---- */
@@ -171,27 +172,23 @@ int32_t zk_cli_parse_permissions(const char *text, size_t size, zk_buffer_t *com
     return perms;
 }
 
-static const zk_acl_t *entries_of(const zk_acl_vector_t *acl, int32_t *count)
+static zk_acl_vector_t or_open(const zk_acl_vector_t *acl)
 {
-    static const zk_acl_t open_entry = {ZK_PERM_ALL, {{"world", 5}, {"anyone", 6}}};
-
-    *count = acl->count < 0 ? 1 : acl->count;
-    return acl->count < 0 ? &open_entry : acl->items;
+    return acl->count < 0 ? zk_client_acl_open() : *acl;
 }
 
 void zk_cli_print_acl_entries(zk_buffer_t *out, const zk_acl_vector_t *acl)
 {
-    int32_t count;
-    const zk_acl_t *entries = entries_of(acl, &count);
+    const zk_acl_vector_t shown = or_open(acl);
 
-    for (int32_t i = 0; i < count; i++) {
+    for (int32_t i = 0; i < shown.count; i++) {
         if (i > 0)
             zk_buffer_append(out, ",", 1);
-        zk_cli_print_text(out, entries[i].id.scheme);
+        zk_cli_print_text(out, shown.items[i].id.scheme);
         zk_buffer_append(out, ":", 1);
-        zk_cli_print_text(out, entries[i].id.id);
+        zk_cli_print_text(out, shown.items[i].id.id);
         zk_buffer_append(out, ":", 1);
-        zk_cli_print_permissions(out, entries[i].perms);
+        zk_cli_print_permissions(out, shown.items[i].perms);
     }
 }
 
@@ -202,16 +199,15 @@ static zk_str_t or_empty(zk_str_t text)
 
 void zk_cli_json_acl(zk_json_writer_t *json, const char *key, const zk_acl_vector_t *acl)
 {
-    int32_t count;
-    const zk_acl_t *entries = entries_of(acl, &count);
+    const zk_acl_vector_t shown = or_open(acl);
     char text[sizeof(letters)];
 
     zk_json_open_array(json, key);
-    for (int32_t i = 0; i < count; i++) {
+    for (int32_t i = 0; i < shown.count; i++) {
         zk_json_open_object(json, NULL);
-        zk_json_string(json, "scheme", or_empty(entries[i].id.scheme));
-        zk_json_string(json, "id", or_empty(entries[i].id.id));
-        zk_json_string(json, "perms", letters_of(entries[i].perms, text));
+        zk_json_string(json, "scheme", or_empty(shown.items[i].id.scheme));
+        zk_json_string(json, "id", or_empty(shown.items[i].id.id));
+        zk_json_string(json, "perms", letters_of(shown.items[i].perms, text));
         zk_json_close(json);
     }
     zk_json_close(json);

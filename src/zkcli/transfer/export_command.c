@@ -29,11 +29,8 @@ typedef struct exporting {
 /* Is NAME a device or a pipe, not a regular file? */
 static bool is_special(zk_shell_t *shell, const char *name)
 {
-    apr_finfo_t info;
-    apr_status_t rv = apr_stat(&info, name, APR_FINFO_TYPE, shell->scratch);
-
-    return (rv == APR_SUCCESS || rv == APR_INCOMPLETE) && (info.valid & APR_FINFO_TYPE) != 0 &&
-           info.filetype != APR_REG && info.filetype != APR_DIR;
+    return zk_file_exists(name, shell->scratch) && !zk_file_is_regular(name, shell->scratch) &&
+           !zk_file_is_dir(name, shell->scratch);
 }
 
 static bool open_file(zk_shell_t *shell, export_t *export)

@@ -44,8 +44,7 @@ static zk_str_t quota_text(zk_shell_t *shell, const zk_quota_t *quota)
     zk_str_t copy;
 
     zk_cli_quota_print(quota, &text);
-    copy = zk_str_n(zk_arena_copy(shell->arena, zk_buffer_bytes(&text), zk_buffer_size(&text)),
-                    zk_buffer_size(&text));
+    copy = zk_arena_copy_str(shell->arena, zk_buffer_str(&text));
     zk_buffer_free(&text);
     return copy;
 }

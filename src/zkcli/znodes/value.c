@@ -12,13 +12,6 @@
 #include "zkcli/shell/lines.h"
 #include "zkcli/tools.h"
 
-static zk_str_t keep(zk_shell_t *shell, const zk_buffer_t *bytes)
-{
-    size_t size = zk_buffer_size(bytes);
-
-    return zk_str_n(zk_arena_copy(shell->arena, zk_buffer_bytes(bytes), size), size);
-}
-
 /* Is NAME a device for standard input, such as /dev/stdin?  Other names are not compared: on Windows, a question about
  * a pipe waits while another thread reads it. */
 static bool names_standard_input(const char *name, apr_pool_t *pool)
@@ -55,7 +48,7 @@ static apr_status_t read_file(zk_shell_t *shell, const char *name, size_t bytes_
         return rv;
     rv = zk_cli_lines_read_all(&input, bytes_max);
     if (rv == APR_SUCCESS)
-        *data = keep(shell, &input.buffer);
+        *data = zk_arena_copy_str(shell->arena, zk_buffer_str(&input.buffer));
     zk_cli_lines_close(&input);
     return rv;
 }
@@ -79,7 +72,7 @@ static bool decode(zk_shell_t *shell, zk_str_t *data)
     bool is_base64 = zk_base64_decode(&decoded, *data);
 
     if (is_base64)
-        *data = keep(shell, &decoded);
+        *data = zk_arena_copy_str(shell->arena, zk_buffer_str(&decoded));
     else
         zk_cli_refuse(shell, "Invalid base64 data");
     zk_buffer_free(&decoded);

@@ -13,6 +13,7 @@
 #include "client/requests.h"
 #include "tree/path.h"
 #include "tree/tree.h"
+#include "wire/acl.h"
 #include "wire/code.h"
 #include "wire/codec.h"
 #include "wire/opcode.h"
@@ -172,18 +173,6 @@ static bool contradicts(source_counter_t counter, zk_str_t name)
     return is_sequential && number >= 0 && number >= counter.next;
 }
 
-static bool hides_password(const zk_acl_vector_t *acl)
-{
-    for (int32_t i = 0; i < acl->count; i++) {
-        const zk_id_t *id = &acl->items[i].id;
-
-        if (zk_str_equal_c(id->scheme, "digest") && id->id.length >= 2 &&
-            memcmp(id->id.data + id->id.length - 2, ":x", 2) == 0)
-            return true;
-    }
-    return false;
-}
-
 /* Put a task on the stack; it gets FIRST, SEPARATOR and SECOND as its bytes. */
 static source_task_t *push(source_reading_t *reading, zk_str_t first, const char *separator, zk_str_t second)
 {
@@ -226,7 +215,7 @@ static void visit(const source_task_t *task, const zk_get_data_response_t *got, 
 
     if (stat->ephemeral_owner != 0)
         visitor->ephemeral(visitor->baton, task->path);
-    else if (hides_password(&acl))
+    else if (zk_acl_is_masked(&acl))
         visitor->obstacle(visitor->baton, task->path, "the digests in its ACL are hidden from a client without ADMIN");
     else if (counter.has_overflowed && stat->num_children == 0) /* as the parent of ClickHouse's block numbers */
         visitor->obstacle(visitor->baton, task->path, "its cversion has overflowed, so its sequence number is unknown");
