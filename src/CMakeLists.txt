@@ -126,7 +126,7 @@ zk_module(zkserver DEPENDS server survey cli client config membership http sasl 
 zk_module(libpaddock DEPENDS client sasl tls transport wire base)
 target_include_directories(zk_libpaddock PUBLIC ${PROJECT_SOURCE_DIR}/src/libpaddock/include)
 target_compile_definitions(zk_libpaddock PUBLIC USE_STATIC_LIB)
-zk_module(zkcli    DEPENDS cli survey audit client config store membership sasl tls transport auth wire base)
+zk_module(zkcli    DEPENDS cli survey audit client config store membership sasl tls transport tree auth wire base)
 zk_module(zktool   DEPENDS archive cli audit client config membership history sasl tls transport store tree auth wire base)
 
 string(REGEX REPLACE "^(x86_64|AMD64)$" "amd64" processor "${CMAKE_SYSTEM_PROCESSOR}") # Java's name

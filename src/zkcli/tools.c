@@ -283,21 +283,3 @@ void zk_cli_print_line(zk_shell_t *shell, zk_str_t text)
     if (zk_buffer_size(&shell->out) > PIECE_BYTES)
         zk_shell_flush(shell);
 }
-
-bool zk_cli_is_below(zk_str_t path, zk_str_t root)
-{
-    size_t size = zk_str_size(root);
-
-    if (size == 1)
-        return true; /* the root znode */
-    return size > 0 && zk_str_size(path) >= size && memcmp(path.data, root.data, size) == 0 &&
-           (zk_str_size(path) == size || path.data[size] == '/');
-}
-
-zk_str_t zk_cli_join_path(zk_shell_t *shell, zk_str_t parent, zk_str_t child)
-{
-    bool is_root = parent.length == 1;
-
-    return zk_str(apr_psprintf(shell->scratch, "%.*s/%.*s", is_root ? 0 : (int)parent.length,
-                               parent.data, (int)child.length, child.data));
-}

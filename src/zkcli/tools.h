@@ -101,13 +101,7 @@ void zk_cli_tell_if_closed(zk_shell_t *shell);
 /* Print TEXT as a line of a list, which may be long and is written in pieces. */
 void zk_cli_print_line(zk_shell_t *shell, zk_str_t text);
 
-/* Is PATH equal to ROOT or below it?  False if ROOT is null. */
-bool zk_cli_is_below(zk_str_t path, zk_str_t root);
-
 /* A view of the parent of PATH; empty for "/". */
 zk_str_t zk_cli_parent_of(zk_str_t path);
-
-/* PARENT/CHILD, followed by a NUL, valid until the command ends. */
-zk_str_t zk_cli_join_path(zk_shell_t *shell, zk_str_t parent, zk_str_t child);
 
 #endif

@@ -14,6 +14,7 @@
 
 #include "base/plat.h"
 #include "client/requests.h"
+#include "tree/path.h"
 #include "wire/code.h"
 #include "wire/codec.h"
 #include "wire/opcode.h"
@@ -169,7 +170,7 @@ static apr_status_t count_znode(void *baton, zk_str_t path, zk_str_t data, int64
     (void)data;
     (void)acl_id;
     (void)stat;
-    if (path.length > 1 && !zk_cli_is_below(path, zk_str("/zookeeper")))
+    if (path.length > 1 && !zk_path_is_within(path, zk_str("/zookeeper")))
         transfer->has_data = true;
     if (++transfer->znodes % ZNODES_AT_ONCE != 0)
         return APR_SUCCESS;

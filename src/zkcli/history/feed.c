@@ -10,6 +10,7 @@
 #include "base/plat.h"
 #include "client/path.h"
 #include "client/requests.h"
+#include "tree/path.h"
 #include "wire/code.h"
 #include "wire/opcode.h"
 #include "zkcli/superuser.h"
@@ -26,7 +27,7 @@ static bool on_event(void *baton, const zk_client_event_t *event)
 
     if (event->type == ZK_EVENT_TYPE_NONE)
         return true;
-    if (!zk_cli_is_below(event->path, zk_str(feed->path)))
+    if (!zk_path_is_within(event->path, zk_str(feed->path)))
         return false;
     feed->has_news = true;
     return true;

@@ -17,6 +17,7 @@
 #include "cli/print.h"
 #include "client/path.h"
 #include "client/requests.h"
+#include "tree/path.h"
 #include "zkcli/commands.h"
 #include "zkcli/history/feed_command.h"
 #include "zkcli/print.h"
@@ -216,7 +217,7 @@ static bool on_event(void *baton, const zk_client_event_t *event)
     if (event->type == ZK_CLIENT_EVENT_PERSISTENT_WATCH_REMOVED)
         return true; /* the removal of our own watch, at the end */
     if (event->type < ZK_EVENT_TYPE_CREATED || event->type > ZK_EVENT_TYPE_DATA_CHANGED ||
-        !zk_cli_is_below(event->path, zk_str(following->root)))
+        !zk_path_is_within(event->path, zk_str(following->root)))
         return false;
     add_line(following, event);
     return true;

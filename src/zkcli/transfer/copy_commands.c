@@ -1,6 +1,7 @@
 /* copy_commands.c -- copies or moves a subtree with its ACLs, as an export that is imported at once: cp and mv. */
 #include <apr_strings.h>
 
+#include "tree/path.h"
 #include "wire/code.h"
 #include "zkcli/commands.h"
 #include "zkcli/tools.h"
@@ -55,7 +56,7 @@ static int copy_subtree(zk_shell_t *shell, const zk_arguments_t *arguments, bool
         return ZK_CLI_FAILED;
     if (to[1] == '\0')
         return zk_cli_finish(shell, ZK_CODE_NODE_EXISTS, to);
-    if (moves && zk_cli_is_below(zk_str(to), zk_str(from)))
+    if (moves && zk_path_is_within(zk_str(to), zk_str(from)))
         return zk_cli_refuse(shell, "mv: a subtree cannot be moved into itself");
     if (moves)
         copy.import.removals = copy.removals = apr_array_make(shell->scratch, 16, sizeof(zk_import_removal_t));

@@ -9,6 +9,7 @@
 
 #include "base/file.h"
 #include "base/file_in_use.h"
+#include "tree/path.h"
 #include "zkcli/tools.h"
 #include "zkcli/transfer/directory.h"
 
@@ -87,7 +88,7 @@ static bool take_znode(void *baton, const zk_export_line_t *line, const zk_stat_
 
     (void)stat;
     if (writer->path.data != NULL)
-        write_last(writer, zk_cli_is_below(line->path, writer->path));
+        write_last(writer, zk_path_is_within(line->path, writer->path));
     writer->path = zk_str(apr_pstrdup(writer->pool, line->path.data));
     writer->data = line->data;
     if (line->data.length > 0)

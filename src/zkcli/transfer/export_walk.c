@@ -9,6 +9,7 @@
 
 #include "base/plat.h"
 #include "client/requests.h"
+#include "tree/path.h"
 #include "wire/acl.h"
 #include "wire/code.h"
 #include "zkcli/tools.h"
@@ -65,7 +66,7 @@ static bool visit(zk_shell_t *shell, const zk_cli_znode_t *znode, void *baton)
     zk_export_line_t line = {.type = ZK_CLI_LINE_ZNODE, .path = znode->path, .data = znode->data, .acl = znode->acl};
 
     (void)shell;
-    if (zk_cli_is_below(znode->path, zk_buffer_str(&visitor->skipped)))
+    if (zk_buffer_size(&visitor->skipped) > 0 && zk_path_is_within(znode->path, zk_buffer_str(&visitor->skipped)))
         return true;
     if (znode->code != ZK_CODE_OK)
         return refuse(visitor, znode, "reading it is not permitted");

@@ -6,6 +6,7 @@
 #include "base/plat.h"
 #include "client/path.h"
 #include "client/requests.h"
+#include "tree/path.h"
 #include "wire/code.h"
 #include "wire/opcode.h"
 #include "zkcli/tools.h"
@@ -80,7 +81,7 @@ static void prune(zk_import_t *import)
         .needs_all = true, .depth_max = -1, .title = "import", .without = absolute.length == 1 ? SYSTEM_PATH : NULL};
     int32_t code;
 
-    if (zk_cli_is_below(absolute, zk_str(SYSTEM_PATH)))
+    if (zk_path_is_within(absolute, zk_str(SYSTEM_PATH)))
         zk_import_reject(import, 0, "--prune does not delete below " SYSTEM_PATH);
     else if ((code = zk_cli_walk_to_delete(shell, root, &options, stays, delete_znode, import, &where)) != ZK_CODE_OK)
         zk_import_fail(import, 0, code, zk_str(where));

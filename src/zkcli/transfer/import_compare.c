@@ -13,6 +13,7 @@
 #include "base/plat.h"
 #include "client/path.h"
 #include "client/requests.h"
+#include "tree/path.h"
 #include "wire/acl.h"
 #include "wire/code.h"
 #include "wire/opcode.h"
@@ -138,7 +139,7 @@ static void on_data(void *baton, size_t item, int32_t code, zk_str_t body)
 
 static bool is_inside(const zk_import_t *import, zk_str_t path)
 {
-    return zk_cli_is_below(path, zk_str(zk_import_target(import)));
+    return zk_path_is_within(path, zk_str(zk_import_target(import)));
 }
 
 /* Add LINE to the group, and read its znode. */
@@ -322,7 +323,7 @@ static void raise_counters(comparison_t *comparison, zk_str_t open)
         zk_import_change_t change = {.write = {.action = ZK_BATCH_RAISE_COUNTER, .path = zk_str(counter->key),
                                                .increase = (int32_t)(intptr_t)counter->value}};
 
-        if (open.length > 0 && zk_cli_is_below(open, change.write.path))
+        if (open.length > 0 && zk_path_is_within(open, change.write.path))
             continue;
         if (change.write.increase > import->gap_max)
             zk_import_reject(import, 0, "the counter of sequential names of %s is far behind: -g %" PRId32

@@ -7,6 +7,7 @@
 #include "base/decode.h"
 #include "base/plat.h"
 #include "client/path.h"
+#include "tree/path.h"
 #include "zkcli/tools.h"
 #include "zkcli/transfer/import.h"
 
@@ -38,7 +39,7 @@ static void place(zk_import_t *import, const zk_export_line_t *line)
         if (import->root == NULL)
             import->root = apr_pstrdup(import->shell->scratch, line->path.data);
         import->znodes++;
-        if (!zk_cli_is_below(line->path, zk_str(import->root)))
+        if (!zk_path_is_within(line->path, zk_str(import->root)))
             zk_import_reject(import, number, "%s is not below %s", line->path.data, import->root);
     }
 }

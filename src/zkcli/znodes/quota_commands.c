@@ -361,10 +361,12 @@ static int32_t delete_quota(zk_shell_t *shell, const char *path)
         zk_client_get_children(shell->client, zk_str(parent), false, &children, NULL, shell->arena);
     int32_t i;
 
-    for (i = 0; code == ZK_CODE_OK && i < children.count; i++)
-        code = zk_client_delete(shell->client,
-                                zk_cli_join_path(shell, zk_str(parent), children.items[i]), -1,
-                                shell->arena);
+    for (i = 0; code == ZK_CODE_OK && i < children.count; i++) {
+        zk_str_t name = children.items[i];
+        const char *child = apr_psprintf(shell->scratch, "%s/%.*s", parent, (int)name.length, name.data);
+
+        code = zk_client_delete(shell->client, zk_str(child), -1, shell->arena);
+    }
     return code == ZK_CODE_OK ? trim(shell, parent) : code;
 }
 

@@ -82,6 +82,8 @@ static void the_weaker_rule_requires_a_slash_and_no_nul(void)
 static void a_path_is_within_another_by_whole_components(void)
 {
     CU_ASSERT_TRUE(zk_path_is_within(zk_str("/a/b"), zk_str("/a")));
+    CU_ASSERT_TRUE(zk_path_is_within(zk_str("/"), zk_str("/")));
+    CU_ASSERT_FALSE(zk_path_is_within(zk_str("/"), zk_str("/a")));
     CU_ASSERT_TRUE(zk_path_is_within(zk_str("/a"), zk_str("/a")));
     CU_ASSERT_FALSE(zk_path_is_within(zk_str("/ab"), zk_str("/a")));
     CU_ASSERT_FALSE(zk_path_is_within(zk_str("/"), zk_str("/a")));

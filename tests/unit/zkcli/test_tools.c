@@ -1,5 +1,4 @@
-/* test_tools.c -- tests functions that commands share: subtrees, results for programs, lines of
- * files. */
+/* test_tools.c -- tests functions that commands share: results for programs, lines of files. */
 #include "zkcli/tools.h"
 
 #include <string.h>
@@ -8,22 +7,6 @@
 #include "zkcli/commands.h"
 #include "zkcli/shell/lines.h"
 #include "lib/zk_test.h"
-
-static bool below(const char *path, const char *root)
-{
-    return zk_cli_is_below(zk_str(path), zk_str(root));
-}
-
-static void a_path_is_below_another_by_whole_elements(void)
-{
-    CU_ASSERT_TRUE(below("/a", "/a"));
-    CU_ASSERT_TRUE(below("/a/b", "/a"));
-    CU_ASSERT_FALSE(below("/ab", "/a"));
-    CU_ASSERT_FALSE(below("/", "/a"));
-    CU_ASSERT_TRUE(below("/a", "/"));
-    CU_ASSERT_TRUE(below("/", "/"));
-    CU_ASSERT_FALSE(zk_cli_is_below(zk_str("/a"), ZK_STR_NULL));
-}
 
 static bool is_bare(const char *line)
 {
@@ -87,7 +70,6 @@ static void a_file_is_read_line_by_line(void)
 }
 
 static const zk_test_t tests[] = {
-    {"a path is below another by whole elements", a_path_is_below_another_by_whole_elements},
     {"results for programs are printed without other text",
      results_for_programs_are_printed_without_other_text},
     {"a file is read line by line", a_file_is_read_line_by_line},
