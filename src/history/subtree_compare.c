@@ -26,11 +26,6 @@ typedef struct compare {
 
 /* ---- the list ---- */
 
-static bool is_ephemeral(const zk_znode_t *znode)
-{
-    return zk_znode_kind(znode, NULL) == ZK_ZNODE_EPHEMERAL;
-}
-
 static void add(zk_subtree_t *put, size_t *capacity, const zk_znode_t *znode, bool is_above)
 {
     if (put->count == *capacity) {
@@ -40,44 +35,28 @@ static void add(zk_subtree_t *put, size_t *capacity, const zk_znode_t *znode, bo
     put->items[put->count++] = (zk_subtree_item_t){.znode = znode, .is_above = is_above};
 }
 
-/* The znode after ZNODE in preorder, without those below it if IS_DONE; NULL after TOP. */
-static const zk_znode_t *next_of(const zk_znode_t *znode, const zk_znode_t *top, bool is_done)
+/* Is ZNODE, which is at or below TOP, reached through /zookeeper? */
+static bool is_system(const zk_znode_t *znode, const zk_znode_t *top, const zk_znode_t *system)
 {
-    const zk_znode_t *child = is_done ? NULL : zk_znode_first_child(znode);
-
-    if (child != NULL)
-        return child;
-    while (znode != top && zk_znode_next_sibling(znode) == NULL)
+    while (znode != top && znode != system)
         znode = zk_znode_parent(znode);
-    return znode == top ? NULL : zk_znode_next_sibling(znode);
+    return znode == system;
 }
 
-static bool is_system(const zk_znode_t *znode)
+static void list(zk_subtree_t *put, const zk_tree_t *tree, zk_str_t path, const zk_znode_t *top)
 {
-    const zk_znode_t *parent = zk_znode_parent(znode);
-
-    return parent != NULL && zk_znode_parent(parent) == NULL &&
-           zk_str_equal_c(zk_znode_name(znode), "zookeeper");
-}
-
-static void list(zk_subtree_t *put, const zk_znode_t *top)
-{
-    const zk_znode_t *znode;
+    const zk_znode_t *system = zk_tree_find(tree, zk_str("/zookeeper"));
     size_t capacity = 0;
-    size_t i;
 
-    for (znode = zk_znode_parent(top); znode != NULL; znode = zk_znode_parent(znode))
-        add(put, &capacity, znode, true);
-    for (i = 0; i < put->count / 2; i++) { /* the root first */
-        zk_subtree_item_t item = put->items[i];
-
-        put->items[i] = put->items[put->count - 1 - i];
-        put->items[put->count - 1 - i] = item;
-    }
-    for (znode = top; znode != NULL; znode = next_of(znode, top, is_system(znode))) {
-        if (is_ephemeral(znode))
+    for (int32_t end = 1; end < path.length; end++)
+        if (end == 1 || path.data[end] == '/')
+            add(put, &capacity, zk_tree_find(tree, zk_str_n(path.data, (size_t)end)), true);
+    for (const zk_znode_t *znode = top; znode != NULL; znode = zk_znode_next_below(top, znode)) {
+        if (is_system(znode, top, system))
+            continue;
+        if (zk_znode_kind(znode, NULL) == ZK_ZNODE_EPHEMERAL)
             put->ephemerals++;
-        else if (!is_system(znode))
+        else
             add(put, &capacity, znode, false);
     }
 }
@@ -248,7 +227,7 @@ apr_status_t zk_subtree_list(zk_subtree_t *put, const zk_tree_t *tree, zk_str_t 
     if (znode == NULL)
         return zk_note(note, ZK_E_NOT_FOUND, "there was no znode '%.*s' at that time",
                        (int)zk_str_size(top), top.data);
-    list(put, znode);
+    list(put, tree, top, znode);
     return APR_SUCCESS;
 }
 
