@@ -311,35 +311,26 @@ static void ask(entry_t *entry)
 {
     walk_t *walk = entry->walk;
     const zk_cli_walk_t *options = walk->options;
-    zk_get_data_request_t request; /* path and watch, as four of the requests have them */
-    zk_str_t path;
+    zk_get_data_request_t request = {.watch = false}; /* exists has the same fields, and getACL the first one */
 
     zk_arena_reset(walk->arena);
-    path =
-        zk_client_path_absolute(zk_client_chroot(walk->shell->client), path_of(entry), walk->arena);
-    request.path = path;
-    request.watch = false;
+    request.path = zk_client_path_absolute(zk_client_chroot(walk->shell->client), path_of(entry), walk->arena);
     entry->is_asked = true;
     entry->code = ZK_CODE_OK;
     entry->waiting++; /* an answer may come at once, but not the last one */
     walk->waiting++;
     if (!entry->is_rest && options->depth_max >= 0 && entry->depth >= options->depth_max) {
-        zk_exists_request_t exists = {path, false};
-
-        submit(entry, ZK_OP_EXISTS, &zk_record_exists_request, &exists, on_exists, ZK_STR_NULL);
+        submit(entry, ZK_OP_EXISTS, &zk_record_exists_request, &request, on_exists, ZK_STR_NULL);
     } else {
-        zk_children_page_request_t page = {path, options->watches && !entry->is_rest, cursor_of(entry), 0};
+        zk_children_page_request_t page = {request.path, options->watches && !entry->is_rest, cursor_of(entry), 0};
 
         submit(entry, ZK_OP_CHILDREN_PAGE, &zk_record_children_page_request, &page, on_children,
-               page.watch ? path : ZK_STR_NULL);
+               page.watch ? page.path : ZK_STR_NULL);
     }
     if (options->wants_data && !entry->is_rest)
         submit(entry, ZK_OP_GET_DATA, &zk_record_get_data_request, &request, on_data, ZK_STR_NULL);
-    if (options->wants_acl && !entry->is_rest) {
-        zk_get_acl_request_t acl = {path};
-
-        submit(entry, ZK_OP_GET_ACL, &zk_record_get_acl_request, &acl, on_acl, ZK_STR_NULL);
-    }
+    if (options->wants_acl && !entry->is_rest)
+        submit(entry, ZK_OP_GET_ACL, &zk_record_get_acl_request, &request, on_acl, ZK_STR_NULL);
     entry->waiting--;
     walk->waiting--;
 }
