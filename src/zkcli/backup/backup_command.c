@@ -12,6 +12,7 @@
 #include <apr_file_io.h>
 #include <apr_strings.h>
 
+#include "base/file.h"
 #include "base/plat.h"
 #include "client/requests.h"
 #include "tree/path.h"
@@ -138,13 +139,11 @@ static void on_synced(void *baton, int32_t code, zk_str_t body)
 static void on_answer(void *baton, int32_t code, zk_str_t body)
 {
     transfer_t *transfer = baton;
-    zk_reader_t reader = zk_reader(body.data, zk_str_size(body));
     zk_get_backup_response_t response;
 
     if (accept_response(transfer, code)) {
         zk_arena_reset(transfer->arena);
-        if (!zk_record_decode(&zk_record_get_backup_response, &response, &reader,
-                              transfer->arena)) {
+        if (zk_response_decode(&zk_record_get_backup_response, &response, code, body, transfer->arena) != ZK_CODE_OK) {
             zk_note(&transfer->note, ZK_E_CORRUPT, "the server's response is malformed");
             fail(transfer);
         } else if (!zk_str_is_null(response.error)) {
@@ -294,18 +293,12 @@ int zk_backup_transfer_finish(zk_backup_transfer_t *transfer, zk_cli_backup_summ
 static bool has_place(zk_shell_t *shell, const char *name)
 {
     const char *beside = apr_pstrcat(shell->scratch, name, ".part", NULL);
-    apr_file_t *file;
+    int flags = ZK_FILE_EXCLUSIVE | ZK_FILE_PRIVATE | ZK_FILE_UNSYNCED;
+    apr_status_t rv = *name == '\0' ? APR_ENOENT : zk_file_write(beside, zk_str(""), flags, shell->scratch, NULL);
     zk_note_t note;
-    apr_status_t rv =
-        *name == '\0'
-            ? APR_ENOENT
-            : apr_file_open(&file, beside, APR_FOPEN_WRITE | APR_FOPEN_CREATE | APR_FOPEN_EXCL,
-                            APR_FPROT_UREAD | APR_FPROT_UWRITE, shell->scratch);
 
-    if (rv == APR_SUCCESS) {
-        (void)apr_file_close(file);
+    if (rv == APR_SUCCESS)
         (void)apr_file_remove(beside, shell->scratch);
-    }
     if (rv == APR_SUCCESS || APR_STATUS_IS_EEXIST(rv))
         return true;
     zk_note(&note, rv, "cannot create '%s'", name);
