@@ -64,16 +64,6 @@ bool zk_watches_fire(zk_watches_t *watches, int32_t type, zk_str_t path)
     return fired;
 }
 
-uint32_t zk_watches_count(const zk_watches_t *watches)
-{
-    uint32_t count = 0;
-    int kind;
-
-    for (kind = 0; kind < ZK_WATCH_KINDS; kind++)
-        count += zk_map_str_count(&watches->paths[kind]);
-    return count;
-}
-
 /* Encode BATCH as one request and empty it. */
 static void encode_batch(zk_str_vector_t *batch, int64_t last_zxid, zk_buffer_t *buffer)
 {

@@ -40,9 +40,6 @@ bool zk_watches_remove(zk_watches_t *watches, zk_watch_kind_t kind, zk_str_t pat
  * watches that fired. */
 bool zk_watches_fire(zk_watches_t *watches, int32_t type, zk_str_t path);
 
-/* The number of watches of all kinds. */
-uint32_t zk_watches_count(const zk_watches_t *watches);
-
 /* Append to BUFFER the frames of as many setWatches or setWatches2 requests as needed to set all of
  * them again, with events since LAST_ZXID; each holds at most about 128 KiB of paths. */
 void zk_watches_encode(const zk_watches_t *watches, int64_t last_zxid, zk_buffer_t *buffer);

@@ -43,7 +43,7 @@ static void a_one_time_watch_is_triggered_once_by_its_kinds_of_change_only(void)
             zk_watches_add(&watches, cases[i].kind, zk_str("/a"));
             CU_ASSERT_FALSE(fire(type, "/b"));
             CU_ASSERT_EQUAL(fire(type, "/a"), expected[type]);
-            CU_ASSERT_EQUAL(zk_watches_count(&watches), expected[type] ? 0 : 1);
+            CU_ASSERT_EQUAL(zk_map_str_count(&watches.paths[cases[i].kind]), expected[type] ? 0 : 1);
         }
         teardown();
         setup();
@@ -76,7 +76,8 @@ static void data_and_child_watches_on_a_deleted_znode_are_triggered_together(voi
     zk_watches_add(&watches, ZK_WATCH_DATA, zk_str("/a"));
     zk_watches_add(&watches, ZK_WATCH_CHILD, zk_str("/a"));
     CU_ASSERT_TRUE(fire(ZK_EVENT_TYPE_DELETED, "/a"));
-    CU_ASSERT_EQUAL(zk_watches_count(&watches), 0);
+    CU_ASSERT_FALSE(zk_watches_remove(&watches, ZK_WATCH_DATA, zk_str("/a")));
+    CU_ASSERT_FALSE(zk_watches_remove(&watches, ZK_WATCH_CHILD, zk_str("/a")));
 }
 
 /* Decode the only frame in BUFFER, a request with opcode OP, into RECORD. */
