@@ -15,7 +15,8 @@ enum {
     ZK_CLI_IS_OURS = 2,      /* upstream lacks it: its usage text leaves it out; Ctrl+C ends the command, not zkcli */
     ZK_CLI_TAKES_SURPLUS = 4, /* more arguments than the table has are no fault, unless -q is given */
     ZK_CLI_ENDS_SESSION = 8,  /* as the only command, it does not leave its session to expire as upstream's do */
-    ZK_CLI_NEEDS_SUPERUSER = 16 /* in every form; the forms that read the past ask for it themselves */
+    ZK_CLI_NEEDS_SUPERUSER = 16, /* in every form; the forms that read the past ask for it themselves */
+    ZK_CLI_TAKES_PATH = 32       /* its first argument, if any, is checked as a path before it runs */
 };
 
 typedef struct zk_cli_command {

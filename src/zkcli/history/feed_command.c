@@ -167,7 +167,6 @@ int zk_cli_follow_from(zk_shell_t *shell, const zk_arguments_t *arguments)
     zk_cli_feed_begin(&feed, shell, "watch", arguments->words[0]);
     feed.is_following = true;
     if (!take_request(&feed, arguments, &request) ||
-        !zk_cli_path_is_valid(shell, feed.path, false) ||
         take_from(&feed, zk_arguments_value(arguments, "from"), &request) != ZK_CLI_OK)
         return ZK_CLI_FAILED;
     return run(&feed, &request, false);

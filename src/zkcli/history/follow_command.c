@@ -309,8 +309,7 @@ int zk_cli_run_watch(zk_shell_t *shell, const zk_arguments_t *arguments)
     following.wants_data = zk_arguments_has(arguments, "d");
     following.is_json = zk_arguments_has(arguments, "json");
     following.end = &following.first;
-    if (!zk_cli_take_limits(&following.left, &until_ms, shell, arguments, "events") ||
-        !zk_cli_path_is_valid(shell, following.root, false))
+    if (!zk_cli_take_limits(&following.left, &until_ms, shell, arguments, "events"))
         return ZK_CLI_FAILED;
     was_set = has_watch(shell, following.root);
     shell->tap = on_event;

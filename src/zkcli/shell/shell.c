@@ -248,6 +248,9 @@ static int run_command_of(zk_shell_t *shell, const zk_command_words_t *words)
                          arguments.flag_for_data);
     if (shell->is_terminal)
         zk_cli_drop_typed_slash(shell, command, &arguments);
+    if ((command->traits & ZK_CLI_TAKES_PATH) != 0 && arguments.count > 0 &&
+        !zk_cli_path_is_valid(shell, arguments.words[0], false))
+        return ZK_CLI_FAILED;
     return run_command(shell, command, &arguments);
 }
 

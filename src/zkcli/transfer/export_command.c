@@ -118,8 +118,6 @@ int zk_cli_run_export(zk_shell_t *shell, const zk_arguments_t *arguments)
     zk_export_walk_t walk = {.shell = shell, .command = "export", .root = arguments->words[0]};
     int exit_code;
 
-    if (!zk_cli_path_is_valid(shell, walk.root, false))
-        return ZK_CLI_FAILED;
     walk.keeps_going = zk_arguments_has(arguments, "k");
     walk.only_values = *last == '/' || *last == '\\' || (name != NULL && zk_file_is_dir(name, shell->scratch));
     if (walk.only_values && walk.keeps_going)

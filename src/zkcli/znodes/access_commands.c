@@ -51,8 +51,6 @@ int zk_cli_run_get_acl(zk_shell_t *shell, const zk_arguments_t *arguments)
     zk_arguments_t baton = *arguments;
     int32_t code;
 
-    if (!zk_cli_path_is_valid(shell, path, false))
-        return ZK_CLI_FAILED;
     if (zk_arguments_has(arguments, "R"))
         code = zk_cli_walk(shell, path, &walk, print_acl_of, &baton, &path);
     else if ((code = zk_client_get_acl(shell->client, znode.path, &znode.acl, &znode.stat, shell->arena)) == ZK_CODE_OK)

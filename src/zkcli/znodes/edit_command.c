@@ -152,8 +152,6 @@ int zk_cli_run_edit(zk_shell_t *shell, const zk_arguments_t *arguments)
 
     if (shell->options.command.count == 0 && shell->edit == NULL) /* a thread reads ahead in standard input */
         return zk_cli_refuse(shell, "the editor needs standard input, which holds the commands: run 'zkcli edit PATH'");
-    if (!zk_cli_path_is_valid(shell, path, false))
-        return ZK_CLI_FAILED;
     code = zk_client_get_data(shell->client, zk_str(path), false, &data, &stat, shell->arena);
     if (code == ZK_CODE_OK && !is_text(data.data, zk_str_size(data)))
         return zk_cli_complain(shell, "the data is not UTF-8 text; use 'zkcli -q get' and 'set --file'");

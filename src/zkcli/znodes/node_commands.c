@@ -320,8 +320,6 @@ int zk_cli_run_get_all_children_number(zk_shell_t *shell, const zk_arguments_t *
     int32_t code;
 
     path = arguments->words[0];
-    if (!zk_cli_path_is_valid(shell, path, false))
-        return ZK_CLI_FAILED;
     code = zk_client_count_descendants(shell->client, zk_str(path), &count, shell->arena);
     if (code == ZK_CODE_OK)
         zk_buffer_printf(&shell->out, "%d\n", (int)count);
@@ -334,8 +332,6 @@ int zk_cli_run_get_ephemerals(zk_shell_t *shell, const zk_arguments_t *arguments
     zk_str_vector_t paths;
     int32_t code;
 
-    if (!zk_cli_path_is_valid(shell, prefix, false))
-        return ZK_CLI_FAILED;
     code = zk_client_get_ephemerals(shell->client, zk_str(prefix), &paths, shell->arena);
     if (code == ZK_CODE_OK)
         print_names(shell, &paths);

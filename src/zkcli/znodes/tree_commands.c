@@ -107,8 +107,7 @@ int zk_cli_run_tree(zk_shell_t *shell, const zk_arguments_t *arguments)
     int64_t depth = -1;
     int32_t code;
 
-    if (!take_number(shell, arguments, "d", DEPTH_MAX, &depth) ||
-        !zk_cli_path_is_valid(shell, root, false))
+    if (!take_number(shell, arguments, "d", DEPTH_MAX, &depth))
         return ZK_CLI_FAILED;
     options.depth_max = (int)depth;
     drawing.lasts = ZK_BUFFER_INIT;
@@ -225,7 +224,7 @@ int zk_cli_run_find(zk_shell_t *shell, const zk_arguments_t *arguments)
     if (!take_number(shell, arguments, "d", DEPTH_MAX, &depth) ||
         !take_number(shell, arguments, "larger", INT32_MAX, &search.larger) ||
         !take_number(shell, arguments, "n", INT32_MAX, &search.left) ||
-        !take_kind(shell, arguments, &search) || !zk_cli_path_is_valid(shell, root, false))
+        !take_kind(shell, arguments, &search))
         return ZK_CLI_FAILED;
     if (search.left == 0)
         return ZK_CLI_OK;

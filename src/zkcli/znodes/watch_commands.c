@@ -47,8 +47,6 @@ int zk_cli_run_remove_watches(zk_shell_t *shell, const zk_arguments_t *arguments
     for (i = (int)(sizeof(types) / sizeof(types[0])) - 1; i >= 0; i--)
         if (zk_arguments_has(arguments, types[i].option))
             type = types[i].type;
-    if (!zk_cli_path_is_valid(shell, path, false))
-        return ZK_CLI_FAILED;
     return zk_cli_finish(shell,
                          zk_client_remove_watches(shell->client, zk_str(path), type,
                                                   zk_arguments_has(arguments, "l"), shell->arena),
@@ -72,8 +70,6 @@ int zk_cli_run_sync(zk_shell_t *shell, const zk_arguments_t *arguments)
     int32_t code;
 
     path = arguments->words[0];
-    if (!zk_cli_path_is_valid(shell, path, false))
-        return ZK_CLI_FAILED;
     code = zk_client_sync(shell->client, zk_str(path), shell->arena);
     if (shell->options.is_quiet)
         return zk_cli_finish(shell, code, path);
