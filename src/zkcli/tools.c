@@ -233,7 +233,8 @@ bool zk_cli_is_connected(const zk_shell_t *shell)
 
 /* Climbs until a parent exists, and then descends.  A server checks the right to create before it looks whether the
  * znode exists, so creating from the top would be refused wherever the root is protected.  A parent's ACL is read anew
- * each time, because another client may have created that parent. */
+ * each time, because another client may have created that parent.  The climb only reads, because a create that fails
+ * is a transaction too. */
 int32_t zk_cli_create_with_parents(zk_shell_t *shell, zk_str_t path, zk_str_t data, const zk_acl_vector_t *given,
                                    const char **where)
 {
@@ -243,7 +244,10 @@ int32_t zk_cli_create_with_parents(zk_shell_t *shell, zk_str_t path, zk_str_t da
         zk_acl_vector_t acl = given != NULL ? *given : (zk_acl_vector_t){0, NULL};
         zk_str_t znode = {path.data, end}, parent = zk_cli_parent_of(znode);
 
-        code = given != NULL ? ZK_CODE_OK : zk_client_get_acl(shell->client, parent, &acl, NULL, shell->arena);
+        if (given == NULL)
+            code = zk_client_get_acl(shell->client, parent, &acl, NULL, shell->arena);
+        else if ((code = zk_client_exists(shell->client, parent, false, NULL, shell->arena)) == ZK_CODE_NO_AUTH)
+            code = ZK_CODE_OK; /* it exists, but may not be read */
         if (code == ZK_CODE_NO_AUTH || (given == NULL && code == ZK_CODE_OK && zk_acl_is_masked(&acl))) {
             zk_buffer_printf(&shell->err, "cannot copy the ACL of %.*s, which the server hides without the permission "
                              "a; use create with an ACL\n", (int)parent.length, parent.data);

@@ -61,6 +61,14 @@ def test_a_hard_quota_comes_with_a_note(cli):
         assert ('enforceQuota=true' in err) == option.isupper()
 
 
+def test_a_quota_takes_no_transaction_that_fails(build):
+    """ZooKeeper's zkCli takes none either, so both report the same zxids afterwards."""
+    cli = Subtree(build.cli, Server(build.server).start())
+    cli.lines('create /a', 'create /a/b', 'setquota -n 5 /a/b')
+    client = Client(cli.server)
+    assert client.exists('/zookeeper/quota/a').czxid == client.exists('/a/b').czxid + 1
+
+
 def test_children_with_more_than_64_MiB_of_names_are_listed_and_deleted(build):
     names = ['%03d' % n + 'x' * 500000 for n in range(140)]
     cli = Subtree(build.cli, Server(build.server, {'forceSync': 'no'}).start())
