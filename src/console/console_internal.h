@@ -32,7 +32,7 @@
 #include "survey/health.h"
 
 enum {
-    ZK_CONSOLE_WORKERS = 3,
+    ZK_CONSOLE_WORKERS = 4,               /* one is kept free for the overview, which is the heartbeat of pages */
     ZK_CONSOLE_JOBS_MAX = 64,             /* requests that wait for a worker */
     ZK_CONSOLE_VISITORS_MAX = 24,         /* browsers with a session */
     ZK_CONSOLE_STREAMS_MAX = 16,          /* streams of live changes, see `streams_max` */
@@ -84,6 +84,7 @@ struct zk_console {
     apr_thread_cond_t *changed;
     zk_console_job_t *first_job, *last_job;
     int jobs_count;
+    int slow_count; /* running jobs other than the overview */
     plat_thread_t workers[ZK_CONSOLE_WORKERS];
     int workers_count;
     plat_thread_t clock;

@@ -32,35 +32,56 @@ static void free_job(zk_console_job_t *job)
 
 /* ---- workers ---- */
 
-/* Wait for the next job; NULL: the console ends. */
-static zk_console_job_t *take_job(zk_console_t *console)
+static bool may_be_slow(const zk_console_job_t *job)
 {
-    zk_console_job_t *job = NULL;
+    return job->answer != zk_console_answer_overview;
+}
 
-    zk_console_lock(console);
-    while (console->first_job == NULL && !atomic_load(&console->is_stopping))
-        (void)apr_thread_cond_wait(console->changed, console->lock);
-    if (!atomic_load(&console->is_stopping)) {
-        job = console->first_job;
-        console->first_job = job->next;
-        console->jobs_count--;
-    }
-    zk_console_unlock(console);
+/* Remove the first job that may run now from the queue; NULL: there is none.  Under the lock. */
+static zk_console_job_t *dequeue(zk_console_t *console)
+{
+    zk_console_job_t *before = NULL, *job = console->first_job;
+
+    for (; job != NULL && may_be_slow(job) && console->slow_count >= ZK_CONSOLE_WORKERS - 1; job = job->next)
+        before = job;
+    if (job == NULL)
+        return NULL;
+    *(before != NULL ? &before->next : &console->first_job) = job->next;
+    if (job == console->last_job)
+        console->last_job = before;
+    console->jobs_count--;
+    console->slow_count += may_be_slow(job);
     return job;
+}
+
+static void run_job(zk_console_t *console, zk_console_job_t *job)
+{
+    if (zk_console_has_expected_login(console, job->exchange))
+        job->answer(console, job->exchange,
+                    zk_str_n((const char *)zk_buffer_bytes(&job->body), zk_buffer_size(&job->body)));
+    free_job(job);
 }
 
 static void work(void *baton)
 {
     zk_console_t *console = baton;
-    zk_console_job_t *job;
 
     plat_thread_set_name("zk-console");
-    while ((job = take_job(console)) != NULL) {
-        if (zk_console_has_expected_login(console, job->exchange))
-            job->answer(console, job->exchange,
-                        zk_str_n((const char *)zk_buffer_bytes(&job->body), zk_buffer_size(&job->body)));
-        free_job(job);
+    zk_console_lock(console);
+    while (!atomic_load(&console->is_stopping)) {
+        zk_console_job_t *job = dequeue(console);
+        bool is_slow = job != NULL && may_be_slow(job);
+
+        if (job == NULL) {
+            (void)apr_thread_cond_wait(console->changed, console->lock);
+            continue;
+        }
+        zk_console_unlock(console);
+        run_job(console, job);
+        zk_console_lock(console);
+        console->slow_count -= is_slow;
     }
+    zk_console_unlock(console);
 }
 
 apr_status_t zk_console_start_workers(zk_console_t *console)

@@ -2,17 +2,20 @@
 
 import contextlib
 import itertools
+import shutil
 import threading
 
 import pytest
 
 from console import content
 from console.content import url
-from console.steps import open_as_super
+from console.steps import open_as_super, soon
 from harness import cleanup, options
 from harness import wire as w
 from harness.client import Client
+from harness.server import Server
 from harness.waiting import wait_for
+from harness.web import with_admin
 
 pytestmark = pytest.mark.browsers('chromium', 'firefox')
 
@@ -117,3 +120,34 @@ def test_the_list_survives_another_view(browser, alone):
     client.create('/two')
     browser.driver.back()
     browser.until(lambda: rows(browser) == ['/one', '/two'], 'both changes')
+
+
+def test_a_stream_that_died_unnoticed_during_an_outage_is_reopened(browser, alone):
+    """Closing the stream in the page fires no event, like a connection to a machine that has lost its power."""
+    browser.open(url(browser.expect_outage(alone)))
+    browser.driver.execute_script('EventSource = class extends EventSource { constructor(url) { window.last = super(url); } };'
+                                  'location.hash = "#/changes/"')
+    browser.find('main', 'Waiting for changes')
+    browser.driver.execute_script('window.last.close()')
+    with alone.paused():
+        soon(browser, '.stale')
+    browser.find('.gap')
+    Client(alone).create('/after')
+    browser.until(lambda: rows(browser) == ['gap', '/after'], 'the gap and the change')
+
+
+def test_a_server_that_returns_with_older_data_leaves_a_gap(browser, ours):
+    server = browser.expect_outage(with_admin(Server(ours, {'feed.enabled': 'true'})).start())
+    browser.open(url(server, '#/changes/'))
+    browser.find('main', 'Waiting for changes')
+    client = Client(server)
+    for number in range(50):
+        client.create('/n%d' % number)
+    browser.find('.changes', '/n49')
+    server.stop()
+    browser.find('.stale')
+    shutil.rmtree(server.data_dir + '/version-2')
+    client = Client(server.start())
+    browser.find('.gap')
+    client.create('/after')
+    browser.until(lambda: rows(browser)[-2:] == ['gap', '/after'], 'the gap and the change')

@@ -2,6 +2,7 @@
 
 import re
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
@@ -10,7 +11,8 @@ from console.content import Visitor, url
 from console.steps import focus, focused, open_as_super, soon
 from harness import wire as w
 from harness.client import Client
-from harness.waiting import wait_for
+from harness.server import SUPER_AUTH
+from harness.waiting import let_pass, wait_for
 
 VIEWS = [('', '.status', 'standalone'), ('tree/a', '.value', 'first'), ('history/a', '.past', 'first'),
          ('top', '.facts', 'Requests/s'), ('sizes/', '.survey', '/a'), ('locks/', 'main', 'Nobody holds'),
@@ -97,6 +99,18 @@ def test_a_write_without_a_response_times_out(browser, alone):
         browser.click('dialog button.main')
         soon(browser, 'dialog .error', 'does not respond')
     assert browser.find('dialog textarea').get_property('value') == 'second'
+
+
+def test_the_heartbeat_does_not_wait_behind_requests_for_a_hung_member(ours):
+    ensemble = content.consoles([ours] * 3)
+    own = next(member for member in ensemble if member.role() == 'leader')
+    visitor = Visitor(own, SUPER_AUTH.decode())
+    visitor.ask('GET', 'overview')
+    with ThreadPoolExecutor(8) as pool, next(member for member in ensemble if member is not own).paused():
+        slow = [pool.submit(visitor.ask, 'GET', 'top') for _ in range(8)]
+        let_pass(0.5)
+        assert Visitor(own).ask('GET', 'overview').status == 200
+        assert sum(one.done() for one in slow) < 3  # in one queue, it would follow six of them
 
 
 def test_changes_follows_again_after_a_restart(browser, alone):

@@ -61,6 +61,7 @@ def test_the_deletes_of_siblings_are_named_after_their_parent(browser, alone, cl
     browser.type('main input.find', ' /a \n')
     browser.until(lambda: browser.driver.current_url.endswith('#/history/a'), 'the path without its spaces')
     assert browser.find('.past .delete .head').text.split()[:4] == ['3', 'deleted', 'below', '/a']
+    assert browser.all('.past .delete button') == []  # it would also revert the other children of /a
 
 
 @pytest.mark.parametrize('form', [r'.*', r'\S+ \S+', r'\d\d:\d\d:\d\d'], ids=['pasted', 'without the zone', 'only the clock'])

@@ -20,6 +20,7 @@ class Log {
     gaps = 0;
     hasBegun = false;
     after = null; // the zxid after which the feed resumes
+    isInterrupted = false; // the last read of the feed did not finish
     token = api.me.token; // of the login that follows
 
     constructor(path) {
@@ -72,11 +73,13 @@ api.onLogin(() => { // what a user could read does not stay after that user's lo
 async function readFeed(get, log) {
     let after = log.token === api.me.token ? log.after : null;
     let isNew = after === null;
-    if (isNew) {
+    if (isNew || log.isInterrupted) {
         const { server } = await get("overview");
         if (!server.serving) throw new api.Refusal(503, "this server is looking for a leader");
-        after = server.zxid;
+        isNew ||= BigInt(server.zxid) < BigInt(after); // the server has returned with older data
+        if (isNew) after = server.zxid;
     }
+    log.isInterrupted = true;
     for (let pages = 0; pages < PAGES_MAX; pages++) {
         const page = await get("history", { path: log.path, after, subtree: "1" });
         if (isNew) log.begin();
@@ -86,8 +89,10 @@ async function readFeed(get, log) {
             if (change.op === "setACL" && change.withheld) log.markGap("the server withholds them, or does not know them");
             else log.add({ ...change, type: types[change.op] });
         after = log.after = page.next;
+        log.isInterrupted = !page.end;
         if (page.end) return;
     }
+    log.markGap("there were too many to read");
     log.after = null;
 }
 

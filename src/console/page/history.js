@@ -84,9 +84,14 @@ function content(row) {
     return [diff(row.old, row.data), row.op === "setData" && row.old === undefined ? h("p", { class: "by" }, "The previous value is unknown.") : null];
 }
 
-/** A restore covers its row: the subtree of a deletion, or else one znode. */
+/** The row has several deleted subtrees, and its path is only their common ancestor. */
+function isBelow(row) {
+    return row.paths[0] !== row.path;
+}
+
+/** A restore covers its row: the subtree of a deletion, or else one znode. A common ancestor would cover more. */
 function buttons(row, story, reload) {
-    if (!api.mayWrite() || row.ephemeral || isNotice(row)) return null;
+    if (!api.mayWrite() || row.ephemeral || isNotice(row) || isBelow(row)) return null;
     const present = story.znodes.get(row.path);
     const isValueOld = row.data !== undefined && (story.isCut || (present && present.data !== row.data));
     const before = hex(BigInt(row.zxid) - 1n);
@@ -101,7 +106,7 @@ function item(row, story, reload) {
     row.client = h("span", {});
     return h("li", { class: row.op },
         h("div", { class: "head" }, h("span", { class: "tag" }, isNotice(row) ? "withheld" : row.count > 1 ? `${number(row.count)} deleted` : words[row.op]),
-            row.paths[0] === row.path ? null : "below",
+            isBelow(row) ? "below" : null,
             pathLink(row.path, "history"), buttons(row, story, reload)),
         h("p", { class: "by" }, row.client, facts.filter(Boolean).join(" · ")), content(row));
 }

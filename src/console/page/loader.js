@@ -131,8 +131,9 @@ export function start({ read, show }) {
     heartbeat = new Source({
         read, everyMs: HEARTBEAT_MS, timeoutMs: HEARTBEAT_TIMEOUT_MS,
         show: (data) => {
-            if (heartbeat.failure) // the server is back
-                for (const one of sources) if (one.dueAt < Infinity) one.dueAt = Math.min(one.dueAt, performance.now());
+            if (heartbeat.failure) // the server is back, and a stream may have died unnoticed
+                for (const one of sources)
+                    if (one.dueAt < Infinity || one.options.isLive) one.dueAt = Math.min(one.dueAt, performance.now());
             show(data);
         },
     });
