@@ -20,7 +20,7 @@ def test_a_service_is_restored_from_a_backup(unpack, folder):
     wine.run('E:\\Paddock\\bin\\zkcli.exe', '-server', f'127.0.0.1:{service.port}', 'backup-job', 'E:\\backups')
     with Client(service.port) as client:
         client.create('/later')
-    for line in Page('docs/windows.md').block('fetch-backup').splitlines():
+    for line in Page('docs/windows.md').block('E:\\Paddock\\bin\\zkcli fetch-backup').splitlines():
         wine.run('cmd', '/c', *line.split())
     assert_znodes(service.port)
     with Client(service.port) as client:
