@@ -44,7 +44,7 @@ def test_threads_start_with_the_first_request_which_finds_the_history(ours):
     assert threads() == []
     assert ask(server, 'overview?history').json['history']['samples']
     assert ask(server, 'me').status == 200
-    wait_for_value(threads, ['zk-console'] * 3 + ['zk-console-tick'], 'the threads of the console')
+    wait_for_value(threads, ['zk-console'] * 4 + ['zk-console-tick'], 'the threads of the console')
 
 
 def test_children_come_in_pages(server):
