@@ -130,7 +130,7 @@ def test_a_stream_that_died_unnoticed_during_an_outage_is_reopened(browser, alon
     browser.find('main', 'Waiting for changes')
     browser.driver.execute_script('window.last.close()')
     with alone.paused():
-        soon(browser, '.stale')
+        soon(browser, '#trouble', 'does not respond')
     browser.find('.gap')
     Client(alone).create('/after')
     browser.until(lambda: rows(browser) == ['gap', '/after'], 'the gap and the change')
