@@ -14,13 +14,13 @@ static char present; /* the value of every key */
 
 void zk_watches_add(zk_watches_t *watches, zk_watch_kind_t kind, zk_str_t path)
 {
-    ZK_ASSERT(kind < ZK_WATCH_KINDS);
+    ZK_ASSERT(kind != ZK_WATCH_NONE && kind < ZK_WATCH_KINDS);
     zk_map_str_set(&watches->paths[kind], path, &present);
 }
 
 bool zk_watches_has(const zk_watches_t *watches, zk_watch_kind_t kind, zk_str_t path)
 {
-    ZK_ASSERT(kind < ZK_WATCH_KINDS);
+    ZK_ASSERT(kind != ZK_WATCH_NONE && kind < ZK_WATCH_KINDS);
     return zk_map_str_get(&watches->paths[kind], path) != NULL;
 }
 

@@ -12,22 +12,20 @@
 #include "base/map.h"
 
 typedef enum zk_watch_kind {
+    ZK_WATCH_NONE,       /* zero, so that a request has no watch unless it names one */
     ZK_WATCH_DATA,       /* getData, and exists on an existing znode */
     ZK_WATCH_EXIST,      /* exists on a missing znode */
     ZK_WATCH_CHILD,      /* getChildren */
     ZK_WATCH_PERSISTENT, /* addWatch */
     ZK_WATCH_RECURSIVE,
-    ZK_WATCH_KINDS,
-    ZK_WATCH_NONE = ZK_WATCH_KINDS
+    ZK_WATCH_KINDS
 } zk_watch_kind_t;
 
 typedef struct zk_watches {
-    zk_map_str_t paths[ZK_WATCH_KINDS];
+    zk_map_str_t paths[ZK_WATCH_KINDS]; /* that of ZK_WATCH_NONE stays empty */
 } zk_watches_t;
 
-#define ZK_WATCHES_INIT                                                                            \
-    ((zk_watches_t){                                                                               \
-        {ZK_MAP_STR_INIT, ZK_MAP_STR_INIT, ZK_MAP_STR_INIT, ZK_MAP_STR_INIT, ZK_MAP_STR_INIT}})
+#define ZK_WATCHES_INIT ((zk_watches_t){{ZK_MAP_STR_INIT}})
 
 void zk_watches_add(zk_watches_t *watches, zk_watch_kind_t kind, zk_str_t path);
 

@@ -1,6 +1,7 @@
 /* test_handle.c -- tests a client's session with a scripted server on loopback. */
 #include "client/client.h"
 #include "client/lookup.h"
+#include "client/requests.h"
 
 #include <stdatomic.h>
 #include <string.h>
@@ -108,6 +109,29 @@ static void credentials_and_watches_are_sent_again_before_requests(void)
     CU_ASSERT_EQUAL_FATAL(watches.data_watches.count, 1);
     CU_ASSERT_TRUE(zk_str_equal_c(watches.data_watches.items[0], "/a"));
     CU_ASSERT_EQUAL(server_read_header(&reader).type, ZK_OP_GET_DATA);
+}
+
+static void a_request_without_a_watch_leaves_none_to_send_again(void)
+{
+    const zk_sync_request_t record = {zk_str("/")};
+    outcome_t outcome = {0, 0, ""};
+    zk_channel_t channel;
+    zk_reader_t reader;
+
+    connect_session("");
+    channel = zk_client_channel(client);
+    zk_client_send(client, ZK_OP_SYNC, &zk_record_sync_request, &record, on_done, &outcome);
+    server_read();
+    server_reply(1, 5, 0, NULL, NULL);
+    channel.submit(channel.owner, ZK_OP_MULTI, zk_str("body"), on_done, &outcome);
+    server_read();
+    server_reply(2, 5, 0, NULL, NULL);
+    CU_ASSERT_EQUAL(outcome.count, 2);
+    server_accept();
+    submit_get(&outcome, "/a", false);
+    server_accept_session(10000, 0x1234);
+    CU_ASSERT_EQUAL(server_read_header(&reader).type, ZK_OP_GET_DATA);
+    server_reply(3, 5, 0, NULL, NULL);
 }
 
 static void an_event_is_delivered_once_and_without_the_chroot(void)
@@ -501,6 +525,7 @@ static const zk_test_t tests[] = {
     {"a new connection continues the same session", a_new_connection_continues_the_same_session},
     {"credentials and watches are sent again before requests",
      credentials_and_watches_are_sent_again_before_requests},
+    {"a request without a watch leaves none to send again", a_request_without_a_watch_leaves_none_to_send_again},
     {"an event is delivered once and without the chroot",
      an_event_is_delivered_once_and_without_the_chroot},
     {"removed watches are reported once, by kind", removed_watches_are_reported_once_by_kind},
