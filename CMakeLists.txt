@@ -12,7 +12,7 @@
 # Inside another project (add_subdirectory, FetchContent) there is only the client library, paddock::paddock, which
 # is built when a target links it.  It sets, tests and installs nothing there.
 cmake_minimum_required(VERSION 3.20)
-project(paddock VERSION 0.7.0 LANGUAGES C)
+project(paddock VERSION 0.8.0 LANGUAGES C)
 
 set(CMAKE_C_STANDARD 11)
 set(CMAKE_C_STANDARD_REQUIRED ON)
