@@ -281,9 +281,7 @@ void zk_console_answer_session(zk_console_t *console, zk_http_exchange_t *exchan
 static zk_str_t watched_above(const zk_watch_table_t *table, uint32_t client, zk_str_t path)
 {
     while (path.length > 1) {
-        path = zk_path_parent(path);
-        if (path.length == 0)
-            path = zk_str("/");
+        path = zk_path_above(path);
         if ((zk_watch_modes(table, client, path) & ZK_WATCH_RECURSIVE) != 0)
             return path;
     }

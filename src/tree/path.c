@@ -78,6 +78,13 @@ zk_str_t zk_path_parent(zk_str_t path)
     return zk_str_n(path.data, last_slash(path));
 }
 
+zk_str_t zk_path_above(zk_str_t path)
+{
+    size_t slash = last_slash(path);
+
+    return zk_str_n(path.data, slash == 0 && path.length > 1 ? 1 : slash);
+}
+
 zk_str_t zk_path_name(zk_str_t path)
 {
     size_t slash = last_slash(path);

@@ -16,6 +16,9 @@ bool zk_path_has_parent_form(zk_str_t path);
 /* View of the parent ("" for the parent of "/a"); PATH must contain '/'. */
 zk_str_t zk_path_parent(zk_str_t path);
 
+/* The same, but "/" for the parent of "/a", and "" for that of "/". */
+zk_str_t zk_path_above(zk_str_t path);
+
 /* View of the last component. */
 zk_str_t zk_path_name(zk_str_t path);
 

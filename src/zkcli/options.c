@@ -197,7 +197,6 @@ static bool pass_unknown(const char *word, bool is_quiet, zk_buffer_t *complaint
 bool zk_cli_parse_options(zk_cli_options_t *options, int argc, const char *const *argv, zk_buffer_t *complaints,
                           apr_pool_t *pool, zk_note_t *note)
 {
-    zk_cli_options_t taken = {0};
     zk_arguments_t arguments;
 
     if (!zk_arguments_parse(&arguments, &syntax, argc - 1, argv + 1, pool, note)) {
@@ -205,20 +204,18 @@ bool zk_cli_parse_options(zk_cli_options_t *options, int argc, const char *const
             zk_note(note, APR_SUCCESS, "Error: no argument found for option %s", arguments.wrong);
         return false;
     }
-    if (!arguments.wants_help && !take_variables(&taken, &arguments, pool, note))
-        return false;
-    *options = (zk_cli_options_t){.connect = zk_arguments_value(&arguments, "-server"),
-                                  .read_only = zk_arguments_has(&arguments, "-r"),
-                                  .wait_for_connection = zk_arguments_has(&arguments, "-waitforconnection"),
-                                  .help = arguments.wants_help,
+    *options = (zk_cli_options_t){.help = arguments.wants_help,
                                   .version = zk_arguments_has(&arguments, "--version"),
                                   .no_colour = zk_arguments_has(&arguments, "-nocolor"),
                                   .is_quiet = zk_arguments_has(&arguments, "-q"),
-                                  .connection = zk_connect_options_of(&arguments),
-                                  .variables = taken.variables,
-                                  .login_variable = taken.login_variable,
                                   .dialect = ZK_DIALECT_DEFAULT,
                                   .command = {arguments.count, arguments.words}};
+    if (!options->help && !options->version && !take_variables(options, &arguments, pool, note))
+        return false;
+    options->connect = zk_arguments_value(&arguments, "-server");
+    options->read_only = zk_arguments_has(&arguments, "-r");
+    options->wait_for_connection = zk_arguments_has(&arguments, "-waitforconnection");
+    options->connection = zk_connect_options_of(&arguments);
     if (options->connect == NULL)
         options->connect = "localhost:2181";
     if (options->help)

@@ -1,7 +1,6 @@
 /* tools.c -- has functions that the commands share: errors, arguments, walking a tree. */
 #include "zkcli/tools.h"
 
-#include <stdlib.h>
 #include <string.h>
 #include <apr_strings.h>
 #include <apr_tables.h>
@@ -9,6 +8,7 @@
 #include "base/value.h"
 #include "client/path.h"
 #include "client/requests.h"
+#include "tree/path.h"
 #include "zkcli/commands.h"
 #include "zkcli/print.h"
 #include "wire/acl.h"
@@ -242,7 +242,7 @@ int32_t zk_cli_create_with_parents(zk_shell_t *shell, zk_str_t path, zk_str_t da
 
     for (;;) {
         zk_acl_vector_t acl = given != NULL ? *given : (zk_acl_vector_t){0, NULL};
-        zk_str_t znode = {path.data, end}, parent = zk_cli_parent_of(znode);
+        zk_str_t znode = {path.data, end}, parent = zk_path_above(znode);
 
         if (given == NULL)
             code = zk_client_get_acl(shell->client, parent, &acl, NULL, shell->arena);
@@ -265,17 +265,6 @@ int32_t zk_cli_create_with_parents(zk_shell_t *shell, zk_str_t path, zk_str_t da
     }
     *where = apr_pstrmemdup(shell->scratch, path.data, (size_t)end);
     return code;
-}
-
-/* ---- paths ---- */
-
-zk_str_t zk_cli_parent_of(zk_str_t path)
-{
-    int32_t length = path.length - 1;
-
-    while (length > 1 && path.data[length] != '/')
-        length--;
-    return zk_str_n(path.data, (size_t)length);
 }
 
 void zk_cli_print_line(zk_shell_t *shell, zk_str_t text)

@@ -101,7 +101,4 @@ void zk_cli_tell_if_closed(zk_shell_t *shell);
 /* Print TEXT as a line of a list, which may be long and is written in pieces. */
 void zk_cli_print_line(zk_shell_t *shell, zk_str_t text);
 
-/* A view of the parent of PATH; empty for "/". */
-zk_str_t zk_cli_parent_of(zk_str_t path);
-
 #endif

@@ -44,3 +44,7 @@ def test_an_error_names_the_variable(cli, name, value):
 def test_a_login_from_a_variable_replaces_the_automatic_superuser(cli):
     zkcli(cli, 'du', '/')
     assert 'ZKCLI_AUTH' in zkcli(cli, 'du', '/', AUTH=cli.write('bob', b'bob:secret'), code=14)
+
+
+def test_the_version_needs_no_valid_credentials(cli):
+    assert 'zkcli version' in zkcli(cli, '--version', AUTH='missing')

@@ -146,7 +146,7 @@ static bool is_inside(const zk_import_t *import, zk_str_t path)
 static void add(comparison_t *comparison, const zk_export_line_t *line, bool is_ancestor)
 {
     zk_import_t *import = comparison->import;
-    const parent_state_t *parent = state_of(import, zk_cli_parent_of(line->path));
+    const parent_state_t *parent = state_of(import, zk_path_above(line->path));
     zk_get_data_request_t data = {
         zk_client_path_absolute(zk_client_chroot(import->shell->client), line->path, comparison->group_arena), false};
     zk_get_acl_request_t acl = {data.path};
@@ -191,10 +191,10 @@ static void leave_out(comparison_t *comparison, zk_str_t path)
 static void add_line(comparison_t *comparison, const zk_export_line_t *line)
 {
     zk_import_t *import = comparison->import;
-    zk_str_t path = line->path, above = zk_cli_parent_of(path);
+    zk_str_t path = line->path, above = zk_path_above(path);
 
     while (above.length > 0 && !zk_import_knows(import, above))
-        above = zk_cli_parent_of(above);
+        above = zk_path_above(above);
     if (zk_import_knows(import, path)) {
         zk_import_reject(import, import->lines.number, "%.*s occurs twice, or after a znode below it",
                          (int)path.length, path.data);
@@ -242,7 +242,7 @@ static parent_state_t *create_missing(comparison_t *comparison, compared_t *znod
 {
     zk_import_t *import = comparison->import;
     zk_import_change_t *change = &znode->change;
-    zk_str_t path = change->write.path, above = zk_cli_parent_of(path);
+    zk_str_t path = change->write.path, above = zk_path_above(path);
     const parent_state_t *parent = state_of(import, above);
     bool is_closed = parent != NULL && parent->is_closed && is_more_open(&change->write.acl, &parent->acl);
     zk_acl_vector_t acl = change->write.acl.count > 0 && !is_closed ? change->write.acl : import->default_acl;

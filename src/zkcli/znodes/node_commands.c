@@ -7,6 +7,7 @@
 #include "client/pages.h"
 #include "client/path.h"
 #include "client/requests.h"
+#include "tree/path.h"
 #include "zkcli/commands.h"
 #include "zkcli/history/past.h"
 #include "zkcli/print.h"
@@ -99,7 +100,7 @@ static int create(zk_shell_t *shell, const zk_arguments_t *arguments, const zk_c
             return zk_cli_refuse(shell, "-p gives missing parents the same ACL, and this one lets nobody create a "
                                         "child: add the permission c, or create the parent first");
         if (strrchr(path, '/') != path)
-            code = zk_cli_create_with_parents(shell, zk_cli_parent_of(request->path), ZK_STR_NULL, &request->acl,
+            code = zk_cli_create_with_parents(shell, zk_path_above(request->path), ZK_STR_NULL, &request->acl,
                                               &parent);
         if (code != ZK_CODE_OK && code != ZK_CODE_NODE_EXISTS && parent != path)
             return zk_cli_finish(shell, code, parent);

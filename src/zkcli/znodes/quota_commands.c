@@ -280,12 +280,13 @@ int zk_cli_run_set_quota(zk_shell_t *shell, const zk_arguments_t *arguments)
 
 /* ---- listquota, delquota ---- */
 
-/* Print a hint if PATH has no leading slash: like upstream's, these commands accept it, but find no
- * quota. */
-static void hint_slash(zk_shell_t *shell, const char *path)
+/* Like upstream's, these commands accept a PATH without a leading slash, but find no quota. */
+static int fail_without_quota(zk_shell_t *shell, const char *path)
 {
     if (*path != '/')
         zk_cli_hint(shell, apr_psprintf(shell->scratch, "paths begin with \"/\": /%s", path));
+    zk_cli_fail(shell, ZK_CLI_NO_NODE);
+    return ZK_CLI_OK;
 }
 
 /* WHAT is "quota" or "stat", the usage. */
@@ -324,9 +325,7 @@ int zk_cli_run_list_quota(zk_shell_t *shell, const zk_arguments_t *arguments)
         code = read_quota(shell, &use, quota_path(shell, path, "/zookeeper_stats"));
     if (code == ZK_CODE_NO_NODE) {
         zk_buffer_printf(&shell->err, "quota for %s does not exist.\n", path);
-        hint_slash(shell, path);
-        zk_cli_fail(shell, ZK_CLI_NO_NODE);
-        return ZK_CLI_OK;
+        return fail_without_quota(shell, path);
     }
     if (code != ZK_CODE_OK)
         return zk_cli_finish(shell, code, limits);
@@ -386,9 +385,7 @@ int zk_cli_run_del_quota(zk_shell_t *shell, const zk_arguments_t *arguments)
     code = read_quota(shell, &limit, limits);
     if (code == ZK_CODE_NO_NODE) {
         zk_buffer_printf(zk_cli_remarks(shell), "Quota does not exist for %s\n", path);
-        hint_slash(shell, path);
-        zk_cli_fail(shell, ZK_CLI_NO_NODE);
-        return ZK_CLI_OK;
+        return fail_without_quota(shell, path);
     }
     if (code == ZK_CODE_OK && arguments->given->nelts == 0)
         return zk_cli_finish(shell, delete_quota(shell, path), path);

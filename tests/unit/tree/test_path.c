@@ -66,6 +66,9 @@ static void the_parent_and_the_name_of_a_path_are_found(void)
 {
     CU_ASSERT_TRUE(zk_str_equal_c(zk_path_parent(zk_str("/a")), ""));
     CU_ASSERT_TRUE(zk_str_equal_c(zk_path_parent(zk_str("/a/b")), "/a"));
+    CU_ASSERT_TRUE(zk_str_equal_c(zk_path_above(zk_str("/a/b")), "/a"));
+    CU_ASSERT_TRUE(zk_str_equal_c(zk_path_above(zk_str("/a")), "/"));
+    CU_ASSERT_TRUE(zk_str_equal_c(zk_path_above(zk_str("/")), ""));
     CU_ASSERT_TRUE(zk_str_equal_c(zk_path_name(zk_str("/a/b")), "b"));
     CU_ASSERT_TRUE(zk_str_equal_c(zk_path_name(zk_str("/a/")), ""));
 }
