@@ -23,7 +23,7 @@
 typedef struct zk_command_group {
     const char *title;
     const char *commands;   /* their names, the most common first, separated by commas without blanks */
-    bool is_reference_only; /* alternatives to other commands: in the references, but not in the list of --help */
+    bool is_reference_only; /* people rarely type them: in the references, but not in the list of --help */
 } zk_command_group_t;
 
 typedef struct zk_program {

@@ -138,7 +138,8 @@ const zk_verb_t zk_verb_table[] = {
      {.name = "--check",
       .arguments = "[CONFIG]",
       .purpose = "validate a configuration",
-      .details = "Ignored settings are reported on standard error. Nothing is started or written.\n"
+      .details = "Ignored settings, and the upgrade steps that affect the configuration, are reported on standard "
+                 "error. Nothing is started or written.\n"
                  "Exit codes: 0 valid, 2 invalid configuration, 3 unusable data directory.",
       .options = {of_all},
       .examples = "zkserver --check conf/zoo.cfg\n"}},
@@ -417,7 +418,7 @@ static const zk_command_group_t groups[] = {
     {"Planned maintenance", "ok-to-stop,drain,undrain,handover,rebalance", false},
     {"Services", "install,uninstall,list,config,restart-services,protect,selftest", false},
     {"Development and testing", "pseudo-cluster,test", false},
-    {"Scripts and containers", "start-foreground,live,ready,force-reload,print-cmd,pod", false},
+    {"Scripts and containers", "start-foreground,live,ready,force-reload,print-cmd,pod", true},
     {"Help and version", "help,version,--version", false},
     {NULL, NULL, false}};
 

@@ -105,13 +105,14 @@ def test_every_command_is_in_one_group(program):
     assert sorted(grouped) == sorted(table['name'] for table in program.tables[1:] if table['listed'] or table['windows'])
 
 
-def test_help_lists_the_commands_by_task_and_omits_only_the_alternatives(program):
-    first, alternatives = {'zkserver': ('start', []), 'zkcli': ('ls', ['members']),
-                           'zktool': ('check', ['backup'])}[program.name]
+def test_help_lists_by_task_the_commands_that_people_type(program):
+    for_scripts = ['start-foreground', 'live', 'ready', 'force-reload', 'print-cmd', 'pod']
+    first, omitted = {'zkserver': ('start', for_scripts), 'zkcli': ('ls', ['members']),
+                      'zktool': ('check', ['backup'])}[program.name]
     groups = groups_in_help(program)
     shown = [name for _, names in groups for name in names]
     assert shown[0] == first and all(0 < len(names) < 10 for _, names in groups)
-    assert sorted(shown + alternatives) == sorted(table['name'] for table in program.tables[1:] if table['listed'])
+    assert sorted(shown + omitted) == sorted(table['name'] for table in program.tables[1:] if table['listed'])
     text = ' '.join(program.run('--help').stdout.split())
     assert all(command in text for command in ('zkserver health', 'zkcli backup', 'zktool recover'))
 
@@ -186,7 +187,9 @@ def test_the_reference_of_zkserver_has_all_words_of_the_help(build, folder):
     program = Program(Path(build.cli).with_name('zkserver'), folder, None)
     page = Path(ROOT, 'docs/zkserver.md').read_text()
     chapters = dict(re.findall(r'^## (.*)\n((?:(?!## ).*\n)*)', page, re.M))
-    for title, names in groups_in_help(program):
+    listed = [table['name'] for table in program.tables[1:] if table['listed']]
+    for group in program.own['groups']:
+        title, names = group['title'], [name for name in group['commands'].split(',') if name in listed]
         sections = dict(re.findall(r'^### `(.*)`\n((?:(?!### ).*\n)*)', chapters[title], re.M))
         assert [name for name in sections if name in names] == names
         for name in names:

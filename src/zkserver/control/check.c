@@ -15,6 +15,7 @@
 #include "server/settings.h"
 #include "store/datadir.h"
 #include "zkserver/control/own_id.h"
+#include "zkserver/control/upgrade_steps.h"
 #include "zkserver/service/protect.h"
 
 /* Is DIR a directory, or could it be created in its nearest existing parent? */
@@ -77,6 +78,7 @@ int zk_verb_check(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
                             "create or mount it\n", config->archive_dir);
     zk_own_id_warn(config, verbs->err, verbs->pool);
     zk_protect_warn(zk_places_of_server(config, instance->output_file, verbs->pool), verbs->err, verbs->pool);
+    zk_upgrade_steps_print(config, verbs->err, verbs->pool);
     fprintf(verbs->out, "%s: ok (", config->file != NULL ? config->file : "default configuration");
     if (config->distributed)
         fprintf(verbs->out, "server %" PRId64 " of %d, ", config->server_id,
