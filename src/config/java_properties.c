@@ -1,8 +1,8 @@
 /* java_properties.c -- rejects or reports the properties of the JVM that Paddock does not apply.
  *
  * A property is rejected only if this server would lose a restriction that ZooKeeper has with it.  Those that start
- * scripts set by habit cause no warning, because their users often cannot remove them.  docs/operations.md has the same
- * list.  Values are never printed: some are passwords. */
+ * scripts set by habit cause no warning, because their users often cannot remove them.
+ * Values are never printed: some are passwords. */
 #include "config/config_internal.h"
 
 #include <string.h>
