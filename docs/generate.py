@@ -37,6 +37,8 @@ MARKS = {("ADMISSION", "ADMISSION_ON", "ADMISSION_OFF", "ADMITS"): "admission po
 UNITS = (("_ms", "ms"), ("_ticks", "ticks"), ("_kb", "KiB"), ("_mb", "MiB"), ("bytes_max", "bytes"))
 OPPOSITE = {"yes": "no", "no": "yes", "true": "false", "false": "true"}
 WITHOUT_EFFECT = "No effect"
+ALWAYS_ZERO = "always 0"
+REPEATS_DEFAULT = r" An ensemble uses \d+ unless it is set\."
 
 
 @dataclass
@@ -160,6 +162,24 @@ def code(words: list[str]) -> str:
     return ", ".join(f"`{word}`" for word in words)
 
 
+def is_counterpart(key: Key) -> bool:
+    """True if all that the help says is that KEY works like a setting of client TLS, which has the same ending."""
+    return not key.default and re.fullmatch(r"As `ssl\.[\w.]+`\.", key.help) is not None
+
+
+def file_only(keys: list[Key]) -> list[str]:
+    """The settings that -D cannot set. A prefix stands for its settings if that is true of them all."""
+    active = [key for members in by_section(keys).values() for key in members]
+
+    def shortened(name: str) -> str:
+        prefixes = (name[:dot.end()] for dot in re.finditer(r"\.", name))
+        return next((prefix + "*" for prefix in prefixes
+                     if all(key.only_file for key in active if key.name.startswith(prefix))
+                     and sum(key.name.startswith(prefix) for key in active) > 2), name)
+
+    return list(dict.fromkeys(shortened(key.name) for key in active if key.only_file))
+
+
 def keys_as_markdown(rows: list[Row]) -> str:
     keys = read_keys(rows)
     reloadable = split_arguments(re.findall(r"reloadable_keys\[\] = \{([^}]*)", RELOAD.read_text(encoding="utf-8"))[0])
@@ -167,28 +187,31 @@ def keys_as_markdown(rows: list[Row]) -> str:
     for title, members in by_section(keys).items():
         out += [f"## {title}", "", "| setting | default | meaning |", "|---|---|---|"]
         for key in members:
+            if is_counterpart(key):
+                continue
             define = " Only with `-D`." if key.only_define else ""
             reload = " [Reloadable](#reload)." if key.name in reloadable else ""
-            meaning = in_table(key.help) + define + reload
+            meaning = in_table(re.sub(REPEATS_DEFAULT, "", key.help)) + define + reload
             default = f"`{key.default}`" if len(key.default) > 30 else key.default  # the site wraps long code
             out.append(f"| `{key.name}` | {in_table(default)} | {meaning} |")
         out.append("")
+        if counterparts := [key.name for key in members if is_counterpart(key)]:
+            out += [f"These settings work like the [TLS setting](#tls) with the same ending: {code(counterparts)}.", ""]
     out += ["## Settings that must match on all members", "", "[`zkserver health`](health.md) warns if these differ.", "",
             "| kind | settings |", "|---|---|"]
     out += [f"| {kind} | {code([key.name for key in keys if key.mark in marks])} |" for marks, kind in MARKS.items()]
-    out += ["", "## Ignored settings", "", "| settings | reason |", "|---|---|"]
-    out += [f"| {code(group)} | {in_table(text)} |" for group, text in groups(keys, WITHOUT_EFFECT)]
-    out.append("")
+    ignored = [key.name for key in keys if key.help.startswith(WITHOUT_EFFECT)]
+    out += ["", "## Ignored settings", "",
+            "These settings have no effect. If a value asks for other behavior, `zkserver --check` and the log explain what "
+            f"the server does instead: {code(ignored)}.", ""]
     later = [f"{name}*" for name in names(rows, "KNOWN_PREFIX") if name not in DESCRIBED] + \
         [name for name in names(rows, "KNOWN") if name != "observer.syncEnabled"]
     out += ["These settings tune Java internals, and are also ignored: "
             f"{code(names(rows, 'IDLE'))}. Unlisted settings with these prefixes are ignored too: {code(later)}.", "",
             "## Names that do not work", "",
-            "ZooKeeper's guide lists these names, but neither server reads them. Paddock logs the name to use.", "",
-            "| ignored | use instead |", "|---|---|"]
-    out += [f"| `{row.arguments[0]}` | `{row.arguments[1]}` |" for row in rows if row.kind == "RENAMED"]
-    out += ["", "## File-only settings", "",
-            code([key.name for members in by_section(keys).values() for key in members if key.only_file]) + "."]
+            "ZooKeeper's guide lists these names, but neither server reads them. Paddock logs the name to use: "
+            f"{code(names(rows, 'RENAMED'))}."]
+    out += ["", "## File-only settings", "", code(file_only(keys)) + "."]
     return "\n".join(out)
 
 
@@ -226,11 +249,11 @@ def keys_as_man(rows: list[Row]) -> str:
 def metrics_as_markdown(rows: list[Row], families: list[Row]) -> str:
     tables = (
         ("Gauges", ("GAUGE", "GAUGE_REAL", "GAUGE_SET"), "Each reports a current value."),
-        ("Counters", ("COUNTER", "COUNTER_SET"), "A restart or `srst` resets them."),
+        ("Counters", ("COUNTER", "COUNTER_SET"), "A restart or `srst` resets them, and the summaries too."),
         ("Summaries", ("SUMMARY", "SUMMARY_SET"),
          "`mntr` prints five lines for each: `zk_avg_NAME`, `zk_min_NAME`, `zk_max_NAME`, `zk_cnt_NAME`, `zk_sum_NAME`."),
         ("Summaries with percentiles", ("RESERVOIR", "RESERVOIR_SET"),
-         "`mntr` prints the five lines of a summary, and `zk_p50_NAME`, `zk_p95_NAME`, `zk_p99_NAME`, `zk_p999_NAME`."),
+         "`mntr` also prints `zk_p50_NAME`, `zk_p95_NAME`, `zk_p99_NAME`, `zk_p999_NAME`."),
         ("Summaries that are always zero", ("SUMMARY_IDLE", "RESERVOIR_IDLE"),
          "Most of these describe internals of a Java server. `mntr` prints 0, and Prometheus gets no samples."),
         ("Summaries that `mntr` omits", ("SUMMARY_SET_IDLE", "RESERVOIR_SET_IDLE"),
@@ -245,13 +268,22 @@ def metrics_as_markdown(rows: list[Row], families: list[Row]) -> str:
         if kinds[0].endswith("_IDLE"):
             out += [code(list(members)) + ".", ""]
             continue
+        zero = [name for name, row in members.items() if row.arguments[-1] == ALWAYS_ZERO]
+        requests = [name for name, row in members.items() if re.fullmatch(r"requests for \w+", row.arguments[-1])]
         out += ["| metric | meaning |", "|---|---|"]
         for name, row in members.items():
             note = where[row.arguments[1]] if len(row.arguments) == 3 else ""
-            out.append(f"| `{name}` | {in_table(row.arguments[-1])}{note} |")
+            if name not in zero + requests:
+                out.append(f"| `{name}` | {in_table(row.arguments[-1])}{note} |")
         out.append("")
-    out += ["## Only for Prometheus", "", "| family | type | meaning |", "|---|---|---|"]
-    out += [f"| `{name}` | {kind} | {in_table(text)} |" for name, kind, text in (row.arguments for row in families)]
+        if requests:
+            out += [f"The other operations have these request counters: {code(requests)}.", ""]
+        if zero:
+            out += [f"Always 0, and kept for ZooKeeper's monitoring tools: {code(zero)}.", ""]
+    out += ["## Only for Prometheus"]
+    for kind in dict.fromkeys(row.arguments[1] for row in families):
+        out += ["", f"| {kind} | meaning |", "|---|---|"]
+        out += [f"| `{row.arguments[0]}` | {in_table(row.arguments[2])} |" for row in families if row.arguments[1] == kind]
     return "\n".join(out)
 
 

@@ -18,6 +18,7 @@ Table = dict[str, Any]
 PAGES = {"zkserver": "zkserver.8", "zkcli": "zkcli.1", "zktool": "zktool.1"}
 SCRIPTS = {"zkserver": " zkServer.sh", "zkcli": " zkCli.sh", "zktool": ""}
 COMMON_OPTION_COMMANDS = 5  # an option of more commands than this is explained only once in the manual
+SAME_OPTIONS = {"zkserver config": "install"}  # both use one table in the source
 # Paragraphs that the help of many subcommands repeats. The manual has them once, with the common options.
 COMMON_DETAILS = re.compile(r" ?((?:Contacts the server of CONFIG|Exit codes: 0 success or yes|The superuser's super:PASSWORD).*)")
 
@@ -118,14 +119,26 @@ def paragraphs(details: str) -> list[str]:
     return out
 
 
+def common_options(table: Table, common: list[Table]) -> list[str]:
+    """Says which options of COMMON the command has, by naming either those or the few that it lacks."""
+    def listed(options: list[Table]) -> str:
+        return ", ".join(f"`{option['names'].split()[0]}`" for option in options)
+
+    present = [option for option in common if option in table["options"]]
+    absent = [option for option in common if option not in present]
+    which = listed(present) if len(present) < len(absent) else f"all except {listed(absent)}" if absent else "all"
+    return [f"[Common options](#common-options): {which}."] if present else []
+
+
 def section(name: str, table: Table, common: list[Table]) -> list[str]:
-    """The paragraphs about one command; its options that are in COMMON are only named."""
+    """The paragraphs about one command. An example that is only the command's name is omitted."""
     forms = "\n".join(f"usage: {name} {form}".rstrip() for form in table["forms"] or [""])
-    shared = ", ".join(f"`{option['names'].split()[0]}`" for option in table["options"] if option in common)
     details = COMMON_DETAILS.sub("", table["details"] or "")
-    return [markdown(sentence(table["purpose"])), f"```text\n{forms}\n```", *paragraphs(details),
-            *option_table([option for option in table["options"] if option not in common]),
-            *([f"[Common options](#common-options): {shared}."] if shared else []), f"```sh\n{table['examples']}```"]
+    own = [option for option in table["options"] if option not in common]
+    options = [f"The options are those of [`{SAME_OPTIONS[name]}`](#{SAME_OPTIONS[name]})."] if name in SAME_OPTIONS \
+        else option_table(own)
+    return [markdown(sentence(table["purpose"])), f"```text\n{forms}\n```", *paragraphs(details), *options,
+            *common_options(table, common), *([f"```sh\n{table['examples']}```"] if table["examples"].strip() != name else [])]
 
 
 def common_details(commands: list[Table]) -> str:
