@@ -196,7 +196,8 @@ def keys_as_markdown(rows: list[Row]) -> str:
             out.append(f"| `{key.name}` | {in_table(default)} | {meaning} |")
         out.append("")
         if counterparts := [key.name for key in members if is_counterpart(key)]:
-            out += [f"These settings work like the [TLS setting](#tls) with the same ending: {code(counterparts)}.", ""]
+            out += ["These settings work like `ssl.keyStore.type`, `ssl.protocol` and the other TLS settings "
+                    f"with the same last word: {code(counterparts)}.", ""]
     out += ["## Settings that must match on all members", "", "[`zkserver health`](health.md) warns if these differ.", "",
             "| kind | settings |", "|---|---|"]
     out += [f"| {kind} | {code([key.name for key in keys if key.mark in marks])} |" for marks, kind in MARKS.items()]
