@@ -10,7 +10,7 @@
 #
 # PADDOCK_UNCOMPRESSED=1 makes a larger setup in less time.
 #
-# Needs: nsis cmake python3, and the strip of mingw-w64; for the MSI package wixl and msitools.
+# Needs: nsis cmake python3-markdown-it, and the strip of mingw-w64; for the MSI package wixl and msitools.
 set -eu
 
 here=$(cd "$(dirname "$0")" && pwd)
@@ -47,6 +47,7 @@ if [ ! -s "$stage/NOTICES.txt" ]; then
     exit 1
 fi
 "$source/installer/notices.sh" "$(command -v makensis)" >"$stage/NOTICES-setup.txt"
+/usr/bin/python3 "$here/manual.py" "$stage/manual"
 sed -i 's/\r*$/\r/' "$stage"/*.txt "$stage"/conf/*.cfg # the line ends of Windows
 sign "$stage"/bin/*.exe
 

@@ -489,7 +489,13 @@ Function MakeShortcuts
     CreateShortcut "$SMPROGRAMS\$Title\zkCli.lnk" "$INSTDIR\bin\zkcli.exe"
   ${EndIf}
   CreateShortcut "$SMPROGRAMS\$Title\Configuration.lnk" "$SYSDIR\notepad.exe" '"$INSTDIR\conf\zoo.cfg"'
-  CreateShortcut "$SMPROGRAMS\$Title\Manual.lnk" "$INSTDIR\manual"
+  CreateShortcut "$SMPROGRAMS\$Title\Manual.lnk" "$INSTDIR\manual\manual.html"
+  !insertmacro Step 'describe "$INSTDIR" "$PLUGINSDIR\zoo.ini"'
+  ReadINIStr $0 "$PLUGINSDIR\zoo.ini" "zoo" "console"
+  Delete "$SMPROGRAMS\$Title\Web console.url"
+  ${If} $0 != ""
+    WriteINIStr "$SMPROGRAMS\$Title\Web console.url" "InternetShortcut" "URL" $0
+  ${EndIf}
   CreateShortcut "$SMPROGRAMS\$Title\Uninstall Paddock.lnk" "$INSTDIR\uninstall.exe"
 FunctionEnd
 

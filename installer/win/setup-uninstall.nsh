@@ -101,6 +101,7 @@ Function un.Unregister
   Delete "$SMPROGRAMS\$Title\zkCli.lnk"
   Delete "$SMPROGRAMS\$Title\Configuration.lnk"
   Delete "$SMPROGRAMS\$Title\Manual.lnk"
+  Delete "$SMPROGRAMS\$Title\Web console.url"
   Delete "$SMPROGRAMS\$Title\Uninstall Paddock.lnk"
   RMDir "$SMPROGRAMS\$Title"
   StrCpy $R7 $Number

@@ -47,7 +47,7 @@ def three(one, unpack):
 
 def made_once(tmp_path_factory, name, make):
     """The folder NAME, which MAKE(folder) fills once in a run."""
-    need('makensis', 'wixl', 'msibuild')
+    need('makensis', 'wixl', 'msibuild', 'module:markdown_it')
     own = tmp_path_factory.getbasetemp()
     made = (own.parent if 'PYTEST_XDIST_WORKER' in os.environ else own) / name
     with once.is_missing(made) as is_missing:

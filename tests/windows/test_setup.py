@@ -1,8 +1,13 @@
 """Tests the setup for Windows, unattended, and the archive beside it."""
 
+import contextlib
+import json
+import re
 import socket
 import zipfile
 from pathlib import Path
+from urllib.parse import unquote
+from urllib.request import urlopen
 from xml.etree import ElementTree
 
 import pytest
@@ -45,6 +50,8 @@ def installation_brings_a_service_that_serves(setups, port):
     assert 'dataDir=C:\\\\ProgramData\\\\Paddock\\\\data\n' in setups.config()
     assert (setups.c / DATA / 'version-2').is_dir()
     assert (setups.menu / 'Paddock/zkCli.lnk').exists()
+    assert b'manual.html' in (setups.menu / 'Paddock/Manual.lnk').read_bytes()
+    assert (setups.home / 'manual/manual.html').exists()
     assert ';C:\\Program Files\\Paddock\\bin' in system_path()
     write(port, '/kept')
     assert 'precious' in Home(setups.home).script('zkCli.cmd', '-server', f'localhost:{port}', 'get', '/kept').stdout
@@ -163,6 +170,32 @@ def test_the_archive_has_the_manual_and_the_notices(installers, folder):
         archive.extractall(folder)
     assert_complete(Path(folder, installers.archive.stem), 'apr', 'openssl', 'zlib', 'libdeflate', 'jansson', 'pcre2',
                     'mingw-w64', 'gcc-mingw-w64')
+
+
+def test_every_link_of_the_manual_in_html_has_a_target(unpacked):
+    manual = unpacked.path / 'manual'
+    text = (manual / 'manual.html').read_text('utf-8')
+    anchors = {'#' + anchor for anchor in re.findall(r' id="(.*?)"', text)}
+    links = {unquote(link) for link in re.findall(r' (?:href|src)="(.*?)"', text) if '://' not in link}
+    assert {'#docs/windows.md/services', 'docs/console/overview.png'} <= links and '<table>' in text
+    assert [link for link in links - anchors if not (manual / link).exists()] == []
+
+
+def test_the_start_menu_opens_the_console_although_its_usual_port_is_in_use(setups, port):
+    shortcut = setups.menu / 'Paddock/Web console.url'
+    with contextlib.ExitStack() as stack:
+        with contextlib.suppress(OSError):  # another program may have the port already
+            stack.enter_context(socket.create_server(('127.0.0.1', 8080)))
+        setups.install(f'/PORT={port}')
+    url = re.search(r'^URL=(http://127.0.0.1:\d+/)$', shortcut.read_text(), re.M)[1]
+    assert ':8080/' not in url and serves(port)
+    with urlopen(url + 'commands/conf', timeout=60) as response:
+        assert json.load(response)['client_port'] == port
+    with urlopen(url, timeout=60) as response:
+        assert b'<title>Paddock' in response.read()
+    setups.add_to_config('admin.console.enabled=false')
+    setups.install()
+    assert not shortcut.exists()
 
 
 def test_a_program_built_with_the_client_library_of_the_archive_runs(unpacked, server):

@@ -14,6 +14,8 @@
 
 #include "base/data_place.h"
 #include "base/file.h"
+#include "base/host.h"
+#include "base/value.h"
 #include "config/config.h"
 #include "config/entries.h"
 
@@ -41,6 +43,31 @@ static const char *data_place(const char *path, const char *home, apr_pool_t *po
     return rival == NULL ? place : NULL;
 }
 
+static const char *value_of(const apr_array_header_t *entries, const char *key, const char *otherwise)
+{
+    for (int i = entries->nelts - 1; i >= 0; i--)
+        if (strcmp(APR_ARRAY_IDX(entries, i, zk_property_t).key, key) == 0)
+            return APR_ARRAY_IDX(entries, i, zk_property_t).value;
+    return otherwise;
+}
+
+static const char *console_url(const apr_array_header_t *entries, apr_pool_t *pool)
+{
+    const char *host = value_of(entries, "admin.serverAddress", "127.0.0.1");
+    const char *is_enabled = value_of(entries, "admin.console.enabled", zk_host_is_loopback(host) ? "true" : "false");
+    bool is_secure = zk_value_same_word(value_of(entries, "admin.forceHttps", "false"), "true");
+    int64_t port;
+
+    if (strcmp(value_of(entries, "admin.enableServer", "true"), "false") == 0 ||
+        !zk_value_same_word(is_enabled, "true") ||
+        !zk_value_parse_int(value_of(entries, "admin.serverPort", APR_STRINGIFY(DATA_ADMIN_PORT)), &port, 1, 65535))
+        return NULL;
+    if (strcmp(host, "0.0.0.0") == 0 || strcmp(host, "::") == 0)
+        host = "localhost";
+    return apr_psprintf(pool, strchr(host, ':') != NULL && *host != '[' ? "%s://[%s]:%d/" : "%s://%s:%d/",
+                        is_secure ? "https" : "http", host, (int)port);
+}
+
 apr_status_t data_read_config(data_config_t *config, const char *file, const char *home,
                               apr_pool_t *pool, zk_note_t *note)
 {
@@ -48,24 +75,18 @@ apr_status_t data_read_config(data_config_t *config, const char *file, const cha
     char *text = NULL;
     size_t size = 0;
     apr_status_t rv = zk_config_read_whole(file, &text, &size, pool, note);
-    int i;
 
     memset(config, 0, sizeof(*config));
     if (rv == APR_SUCCESS)
         rv = zk_config_parse(&entries, text, size, home, pool, note);
-    for (i = 0; rv == APR_SUCCESS && i < entries->nelts; i++) {
-        const zk_property_t *entry = &APR_ARRAY_IDX(entries, i, zk_property_t);
-
-        if (strcmp(entry->key, "clientPort") == 0)
-            config->client_port = entry->value;
-        else if (strcmp(entry->key, "dataDir") == 0)
-            config->data_dir = data_place(entry->value, home, pool);
-        else if (strcmp(entry->key, "dataLogDir") == 0)
-            config->data_log_dir = data_place(entry->value, home, pool);
-        else if (strcmp(entry->key, "dynamicConfigFile") == 0)
-            config->dynamic_file = absolute(entry->value, home, pool);
-    }
-    return rv;
+    if (rv != APR_SUCCESS)
+        return rv;
+    config->client_port = value_of(entries, "clientPort", NULL);
+    config->data_dir = data_place(value_of(entries, "dataDir", NULL), home, pool);
+    config->data_log_dir = data_place(value_of(entries, "dataLogDir", NULL), home, pool);
+    config->dynamic_file = absolute(value_of(entries, "dynamicConfigFile", NULL), home, pool);
+    config->console_url = console_url(entries, pool);
+    return APR_SUCCESS;
 }
 
 typedef struct planning {

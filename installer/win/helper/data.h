@@ -12,12 +12,15 @@
 
 #include "base/status.h"
 
+#define DATA_ADMIN_PORT 8080 /* the default of admin.serverPort */
+
 /* The values of a configuration, without the checks of a server; NULL if a key is missing. */
 typedef struct data_config {
     const char *client_port;
     const char *data_dir; /* absolute */
     const char *data_log_dir;
     const char *dynamic_file;
+    const char *console_url; /* for this machine; NULL if the console is disabled, or has no fixed port */
 } data_config_t;
 
 /* Read configuration FILE; its relative directories begin in HOME. */

@@ -1,4 +1,4 @@
-/* test_data.c -- tests which files beside a configuration a purge deletes. */
+/* test_data.c -- tests what the setup reads from a configuration, and which files a purge deletes. */
 #include "data.h"
 
 #include <apr_file_io.h>
@@ -82,7 +82,30 @@ static void a_dynamic_file_in_another_folder_stays(void)
     CU_ASSERT_TRUE(is_left("servers.txt"));
 }
 
+static void the_address_of_the_console_follows_the_settings(void)
+{
+    static const char *const rows[][2] = {
+        {"", "http://127.0.0.1:8080/"},
+        {"admin.serverPort=1\nadmin.serverPort=9090\nadmin.forceHttps=true", "https://127.0.0.1:9090/"},
+        {"admin.serverAddress=::1", "http://[::1]:8080/"},
+        {"admin.serverAddress=0.0.0.0\nadmin.console.enabled=true", "http://localhost:8080/"},
+        {"admin.serverAddress=0.0.0.0", "none"},
+        {"admin.console.enabled=false", "none"},
+        {"admin.enableServer=false", "none"},
+        {"admin.serverPort=0", "none"}};
+
+    for (size_t i = 0; i < sizeof(rows) / sizeof(rows[0]); i++) {
+        data_config_t config;
+
+        apr_file_remove(path_of("conf/zoo.cfg"), zk_test_pool());
+        put("conf/zoo.cfg", rows[i][0]);
+        CU_ASSERT_EQUAL(data_read_config(&config, path_of("conf/zoo.cfg"), home, zk_test_pool(), NULL), APR_SUCCESS);
+        CU_ASSERT_STRING_EQUAL(config.console_url != NULL ? config.console_url : "none", rows[i][1]);
+    }
+}
+
 static const zk_test_t tests[] = {
+    {"the address of the console follows the settings", the_address_of_the_console_follows_the_settings},
     {"dynamic files and backups go, and other files stay", dynamic_files_and_backups_go_and_other_files_stay},
     {"a dynamic file in another folder stays", a_dynamic_file_in_another_folder_stays},
     {NULL, NULL}};
