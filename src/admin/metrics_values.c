@@ -33,6 +33,7 @@ static void fetch_ensemble_gauges(const zk_admin_facts_t *source, gauges_t *gaug
     gauges->quorum_size = source->quorum_size;
     gauges->learners = (int64_t)zk_zab_followers(zab) + zk_zab_observers(zab);
     gauges->synced_followers = zk_zab_synced_followers(zab);
+    gauges->synced_non_voting_followers = zk_zab_non_voting_followers(zab);
     gauges->synced_observers = zk_zab_observers(zab);
     gauges->pending_syncs = zk_replica_stats(source->replica)->pending_syncs;
     gauges->leader_uptime = source->mono_ms - source->started_mono_ms;
@@ -162,8 +163,18 @@ static void fetch_counters(const zk_admin_facts_t *source)
 {
     const zk_replica_stats_t *stats = zk_replica_stats(source->replica);
     const zk_net_handshakes_t *handshakes = zk_net_handshakes(source->net);
+    const zk_zab_counts_t *counts = zk_zab_counts(zk_replica_zab(source->replica));
     zk_metrics_t *metrics = source->metrics;
 
+    metrics->diff_count = counts->diffs_sent;
+    metrics->snap_count = counts->snapshots_sent;
+    metrics->learner_proposal_received_count = counts->proposals_received;
+    metrics->learner_commit_received_count = counts->commits_received;
+    metrics->quit_leading_due_to_disloyal_voter = counts->epochs_abandoned;
+    metrics->revalidate_count = stats->revalidations;
+    metrics->ensemble_auth_success = stats->ensemble_names_matched;
+    metrics->ensemble_auth_fail = stats->ensemble_names_rejected;
+    metrics->ensemble_auth_skip = stats->ensemble_names_skipped;
     metrics->commit_count = stats->commits;
     metrics->proposal_count = stats->proposals;
     metrics->connection_request_count = stats->connection_requests;

@@ -594,6 +594,8 @@ static void end_epoch_if_used_up(zk_zab_t *zab, zk_zab_outputs_t *outputs)
         zk_handover_begin(zab, ZK_HANDOVER_ANY, ZK_HANDOVER_REQUIRED, outputs);
 }
 
+static const char voter_left[] = "a voter looks for another leader while this one waits for a quorum";
+
 /* Returns why the role must end now, or NULL. */
 static const char *reason_to_leave(const zk_zab_t *zab)
 {
@@ -616,7 +618,7 @@ static const char *reason_to_leave(const zk_zab_t *zab)
         !ZK_MUTATION(epoch_wait_for_ever) &&
         zab->now_ms - lead->began_ms > zab->options.epoch_wait_max_ms &&
         (!lead->is_epoch_chosen || !has_enough_learners(zab)))
-        return "a voter looks for another leader while this one waits for a quorum";
+        return voter_left;
     if (zab->now_ms - lead->phase_ms <= init_ms)
         return NULL;
     if (zab->phase == ZK_ZAB_SYNCHRONIZATION)
@@ -659,6 +661,7 @@ void zk_leader_tick(zk_zab_t *zab, zk_zab_outputs_t *outputs)
     }
     if (reason != NULL) {
         zk_warn("Shutdown called. %s", reason);
+        zab->counts.epochs_abandoned += reason == voter_left;
         zab->was_not_followed = zab->phase == ZK_ZAB_SYNCHRONIZATION && !zk_disk_watch_ends_lead(zab);
         if (zab->was_not_followed)
             zk_warn("This server " ZK_NOT_FOLLOWED);
@@ -712,6 +715,29 @@ int32_t zk_zab_synced_followers(const zk_zab_t *zab)
 int32_t zk_zab_observers(const zk_zab_t *zab)
 {
     return count_peers(zab, true, ZK_PEER_WAIT_EPOCH);
+}
+
+int32_t zk_zab_non_voting_followers(const zk_zab_t *zab)
+{
+    int32_t count = 0;
+
+    for (size_t i = 0; zab->state == ZK_SERVER_LEADING && i < zab->lead.count; i++) {
+        const zk_peer_t *peer = zab->lead.peers[i];
+
+        count += !peer->is_gone && !peer->is_observer && peer->stage >= ZK_PEER_ACKED &&
+                 zk_voters_place(&zab->voters, peer->sid) < 0;
+    }
+    return count;
+}
+
+const zk_zab_counts_t *zk_zab_counts(const zk_zab_t *zab)
+{
+    return &zab->counts;
+}
+
+void zk_zab_reset_counts(zk_zab_t *zab)
+{
+    zab->counts = (zk_zab_counts_t){0};
 }
 
 bool zk_zab_next_observer(const zk_zab_t *zab, size_t *index, zk_zab_observer_t *observer)

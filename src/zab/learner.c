@@ -418,6 +418,10 @@ static bool take_txn_packet(zk_zab_t *zab, const zk_quorum_packet_t *packet, zk_
         commit(zab, packet, outputs);
     else
         return false;
+    if (zab->is_serving && packet->type == ZK_PACKET_PROPOSAL)
+        zab->counts.proposals_received++;
+    else if (zab->is_serving)
+        zab->counts.commits_received++;
     if (packet->type == ZK_PACKET_COMMIT_AND_ACTIVATE)
         zk_reconfig_follow(zab, packet->zxid, packet->data, outputs);
     return true;

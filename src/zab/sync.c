@@ -119,8 +119,9 @@ static zk_str_t describe(const zk_zab_t *zab, const zk_peer_t *peer, zk_points_t
 }
 
 /* How a difference begins: a learner that has surplus txns removes them first. */
-static void queue_start(const zk_peer_t *peer, int64_t last, zk_str_t points, zk_zab_outputs_t *outputs)
+static void queue_start(zk_zab_t *zab, const zk_peer_t *peer, int64_t last, zk_str_t points, zk_zab_outputs_t *outputs)
 {
+    zab->counts.diffs_sent++;
     if (!peer->has_surplus) {
         queue(peer, ZK_PACKET_DIFF, last, points, outputs);
         return;
@@ -136,7 +137,7 @@ static void send_diff(zk_zab_t *zab, zk_peer_t *peer, size_t position, zk_zab_ou
     zk_points_t points;
 
     zk_info("Sending DIFF zxid=0x%" PRIx64 " for peer sid: %" PRId64, (uint64_t)last, peer->sid);
-    queue_start(peer, last > peer->last_zxid ? last : peer->last_zxid, describe(zab, peer, &points), outputs);
+    queue_start(zab, peer, last > peer->last_zxid ? last : peer->last_zxid, describe(zab, peer, &points), outputs);
     peer->heard_ms = zab->now_ms;
     zk_catch_up_from_memory(zab, peer, position, 0, outputs);
 }
@@ -169,6 +170,7 @@ static void send_trunc(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs
     forget_acks(zab, peer, last);
     zk_info("Sending TRUNC zxid to truncate to 0x%" PRIx64 " for peer sid: %" PRId64,
             (uint64_t)last, peer->sid);
+    zab->counts.diffs_sent++;
     queue(peer, ZK_PACKET_TRUNC, last, describe(zab, peer, &points), outputs);
     zk_sync_send_rest(zab, peer, zab->history.committed, outputs);
 }
@@ -194,6 +196,7 @@ static void send_snap(zk_zab_t *zab, zk_peer_t *peer, zk_zab_outputs_t *outputs)
     zk_info("Sending snapshot last zxid of peer is 0x%" PRIx64 ", zxid of leader is 0x%" PRIx64
             " for peer sid: %" PRId64,
             (uint64_t)peer->last_zxid, (uint64_t)zxid, peer->sid);
+    zab->counts.snapshots_sent++;
     queue(peer, ZK_PACKET_SNAP, zxid, describe(zab, peer, &points), outputs);
     output = zk_zab_output(outputs, ZK_ZAB_SEND_SNAPSHOT);
     output->link = peer->link;
@@ -419,7 +422,7 @@ void zk_sync_log_read(zk_zab_t *zab, zk_peer_t *peer, const zk_zab_log_part_t *p
     zk_info("Sending DIFF zxid=0x%" PRIx64 " for peer sid: %" PRId64 ", %" PRIu64
             " proposals of it from the log",
             (uint64_t)zk_zab_last_committed(zab), peer->sid, (uint64_t)(count - i));
-    queue_start(peer, zk_zab_last_committed(zab), describe(zab, peer, &points), outputs);
+    queue_start(zab, peer, zk_zab_last_committed(zab), describe(zab, peer, &points), outputs);
     peer->heard_ms = zab->now_ms;
     zk_catch_up_from_log(zab, peer, part, i, count, outputs);
 }

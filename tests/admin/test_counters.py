@@ -1,7 +1,10 @@
-"""Tests the counters of operations and of znodes with a time to live, which follow ZooKeeper 3.10."""
+"""Tests the counters of operations, of replication, and of znodes with a time to live."""
+
+import pytest
 
 from harness import web, wire as w
 from harness.client import Client
+from harness.ensemble import Ensemble
 from harness.server import Server
 from harness.waiting import wait_for_value
 
@@ -72,3 +75,41 @@ def test_znodes_with_a_time_to_live_are_counted_until_a_reset(ours):
     assert '\nttl_node_created_count 3' in text and '\nop_count_delete 2' in text
     server.word('srst')
     assert ttl_counts(server) == (0, 0) and op_counts(server) == {}
+
+
+def counts(server, *names):
+    figures = server.mntr()
+    return [int(figures[name]) for name in names]
+
+
+def test_replication_is_counted_by_the_leader_and_the_followers(ours):
+    ensemble = Ensemble([ours] * 3).start()
+    leader, (follower, other) = ensemble.leader(), ensemble.followers()
+    client = Client(leader)
+    client.create('/first')
+    ensemble.wait_for_same_zxid()
+    for member in ensemble:
+        member.word('srst')
+    for number in range(5):
+        client.create(f'/{number}')
+    ensemble.wait_for_same_zxid()
+    assert counts(follower, 'learner_proposal_received_count', 'learner_commit_received_count') == [5, 5]
+    client.renewed(follower).ping()
+    assert counts(leader, 'revalidate_count', 'diff_count', 'snap_count', 'synced_non_voting_followers') == [1, 0, 0, 0]
+
+    other.stop()
+    other.start()
+    ensemble.settle()
+    diffs, snapshots = counts(leader, 'diff_count', 'snap_count')
+    assert diffs > 0 and snapshots == 0
+    leader.word('srst')
+    assert counts(leader, 'revalidate_count', 'diff_count') == [0, 0]
+
+
+def test_ensemble_names_are_counted_by_outcome(ours):
+    server = Server(ours, props={'ensembleAuthName': 'ours'}).start()
+    for name in (b'ours', b'ours', b''):
+        Client(server).authenticate(name, 'ensemble')
+    with pytest.raises(ConnectionError):
+        Client(server).authenticate(b'theirs', 'ensemble')
+    assert counts(server, 'ensemble_auth_success', 'ensemble_auth_skip', 'ensemble_auth_fail') == [2, 1, 1]

@@ -34,7 +34,7 @@ def test_writes_during_a_snapshot_come_from_the_log_of_the_leader(ours):
         Client(leader).do_all(w.SET_DATA, (w.set_data('/', bytes([number % 256]) * 100000) for number in range(300)), window=10)
         assert 'server 1 is joining: it' in ask(leader, 'health', code=None).stdout
     ensemble.settle().wait_for_same_zxid()
-    assert leader.log().count('Sending snapshot') == snapshots + 1
+    assert leader.log().count('Sending snapshot') == snapshots + 1 == int(leader.mntr()['snap_count'])
     same_tree(ensemble)
 
 

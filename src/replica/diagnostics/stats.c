@@ -115,6 +115,7 @@ void zk_replica_reset_stats(zk_replica_t *replica)
         .token_deficit = old.token_deficit,
     };
     memcpy(stats->watch_told, old.watch_told, sizeof(stats->watch_told));
+    zk_zab_reset_counts(replica->zab);
 }
 
 void zk_stats_free(zk_replica_t *replica)

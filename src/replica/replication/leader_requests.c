@@ -137,6 +137,7 @@ static void take_revalidation(zk_replica_t *replica, int64_t sid, uint64_t link,
                 zk_str_size(packet->data));
         return;
     }
+    replica->stats.revalidations++;
     valid = valid && (!is_claim || grants_claim(replica, session, sid, zk_read_long(&reader)));
     if (valid) {
         if (client != NULL)

@@ -18,10 +18,21 @@
 #include "replica/sessions/logins.h"
 #include "wire/codec.h"
 
+static void count_ensemble_name(zk_replica_t *replica, zk_str_t name, zk_auth_outcome_t outcome)
+{
+    if (outcome == ZK_AUTH_CLOSE_SILENTLY)
+        replica->stats.ensemble_names_rejected++;
+    else if (zk_str_size(name) == 0 || replica->options.auth.ensemble_names == NULL)
+        replica->stats.ensemble_names_skipped++;
+    else
+        replica->stats.ensemble_names_matched++;
+}
+
 static void receive_auth(zk_replica_t *replica, zk_replica_client_t *client, int32_t xid,
                          zk_reader_t *reader)
 {
     zk_auth_packet_t packet;
+    zk_auth_outcome_t outcome;
 
     if (!zk_record_decode(&zk_record_auth_packet, &packet, reader, replica->arena)) {
         zk_replica_client_finish(replica, client);
@@ -32,8 +43,10 @@ static void receive_auth(zk_replica_t *replica, zk_replica_client_t *client, int
         replica->stats.wrong_passwords++;
         zk_log_message_wrong_digest(replica, client, packet.auth);
     }
-    switch (zk_auth_authenticate(&replica->options.auth, &client->identities, packet.scheme,
-                                 packet.auth)) {
+    outcome = zk_auth_authenticate(&replica->options.auth, &client->identities, packet.scheme, packet.auth);
+    if (zk_str_equal_c(packet.scheme, "ensemble"))
+        count_ensemble_name(replica, packet.auth, outcome);
+    switch (outcome) {
     case ZK_AUTH_OK:
         zk_log_message_auth_ok(replica, client, packet.scheme);
         zk_handshake_authenticated(replica, client);
