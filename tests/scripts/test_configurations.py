@@ -150,10 +150,11 @@ def test_the_check_before_a_start_reports_and_starts_nothing(home):
 
 def upgrade_steps(home, *lines):
     home.configure(lines=list(lines))
-    return re.findall(r'^upgrade from 0.7.0: (.*)', home.server('--check', home.conf / 'zoo.cfg').stderr, re.M)
+    return re.findall(r'^note: if you upgrade from 0.7.0: (.*)', home.server('--check', home.conf / 'zoo.cfg').stderr, re.M)
 
 
 @pytest.mark.parametrize('lines, word, cure', [
+    (['feed.enabled=false'], 'superuser', 'feed.enabled=true'),
     (['maintenance.trustLocal=false'], 'trustLocal', 'maintenance.trustLocal='),
     (['enforce.auth.enabled=true', 'enforce.auth.schemes=digest'], 'mntr', '4lw.commands.whitelist=mntr'),
     (['admin.enableServer=true', 'admin.serverAddress=0.0.0.0'], 'console', 'admin.console.enabled=true'),
@@ -165,9 +166,10 @@ def test_the_check_points_out_the_upgrade_step_of_a_setting(home, lines, word, c
     assert upgrade_steps(home, *lines, cure) == []
 
 
-def test_the_check_points_out_changed_defaults_only_for_a_server_with_data(home):
-    assert upgrade_steps(home) == []
+def test_the_check_points_out_changed_defaults_only_if_paddock_has_used_the_data(home):
     (home.root / 'data/version-2').mkdir(parents=True)
+    assert upgrade_steps(home) == []
+    (home.root / 'data/version-2/paddock.lock').touch()
     cures = {'feed.enabled=true': 'feed.enabled', 'superUser=admin': 'kick', 'autopurge.snapRetainCount=3': 'quota'}
     for cure, word in cures.items():
         [step] = upgrade_steps(home, *(other for other in cures if other != cure))
