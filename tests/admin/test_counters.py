@@ -107,7 +107,7 @@ def test_replication_is_counted_by_the_leader_and_the_followers(ours):
 
 
 def test_ensemble_names_are_counted_by_outcome(ours):
-    server = Server(ours, props={'ensembleAuthName': 'ours'}).start()
+    server = Server(ours, cfg={'ensembleAuthName': 'ours'}).start()
     for name in (b'ours', b'ours', b''):
         Client(server).authenticate(name, 'ensemble')
     with pytest.raises(ConnectionError):

@@ -44,7 +44,7 @@ static void receive_auth(zk_replica_t *replica, zk_replica_client_t *client, int
         zk_log_message_wrong_digest(replica, client, packet.auth);
     }
     outcome = zk_auth_authenticate(&replica->options.auth, &client->identities, packet.scheme, packet.auth);
-    if (zk_str_equal_c(packet.scheme, "ensemble"))
+    if (zk_str_equal_c(packet.scheme, "ensemble") && outcome != ZK_AUTH_FAILED)
         count_ensemble_name(replica, packet.auth, outcome);
     switch (outcome) {
     case ZK_AUTH_OK:

@@ -10,6 +10,7 @@
 
 #include "base/file.h"
 #include "base/host.h"
+#include "cli/output.h"
 #include "server/settings.h"
 #include "store/datadir.h"
 
