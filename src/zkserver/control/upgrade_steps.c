@@ -37,7 +37,7 @@ void zk_upgrade_steps_print(const zk_config_t *config, FILE *out, apr_pool_t *sc
         const char *text;
     } steps[] = {
         {has_data && is_unset(config, "feed.enabled"),
-         "only the superuser can read the change feed and the history. Only if other clients must read them, set "
+         "only the superuser can read the change feed and the history. If other clients must read them, set "
          "feed.enabled=true on all servers."},
         {!is_unset(config, "feed.enabled") && !config->feed_enabled,
          "the superuser can read the change feed and the history even with feed.enabled=false."},
@@ -52,7 +52,7 @@ void zk_upgrade_steps_print(const zk_config_t *config, FILE *out, apr_pool_t *sc
          "maintenance.trustLocal has no effect. Remove it after the upgrade."},
         {config->enforce_auth_enabled && is_unset(config, "4lw.commands.whitelist"),
          "clients must authenticate, so the only four-letter words are srvr, ruok and isro. If you monitor with mntr, "
-         "stat or conf, list them in 4lw.commands.whitelist."},
+         "stat or conf, list them with those three in 4lw.commands.whitelist."},
         {config->admin_enabled && !zk_host_is_loopback(config->admin_address) &&
              is_unset(config, "admin.console.enabled"),
          "the console is disabled, because admin.serverAddress is not a loopback address. To keep it, set "
