@@ -11,11 +11,12 @@
 #
 # Inside another project (add_subdirectory, FetchContent) there is only the client library, paddock::paddock, which
 # is built when a target links it.  It sets, tests and installs nothing there.
-cmake_minimum_required(VERSION 3.20)
+cmake_minimum_required(VERSION 3.22...4.4)
 project(paddock VERSION 0.8.0 LANGUAGES C)
 
-set(CMAKE_C_STANDARD 11)
-set(CMAKE_C_STANDARD_REQUIRED ON)
+# Not required, because older compilers of the supported distributions must build Paddock: docs/developing/building.md.
+set(CMAKE_C_STANDARD 23)
+set(CMAKE_C_STANDARD_REQUIRED OFF)
 set(CMAKE_C_EXTENSIONS OFF)
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 

@@ -305,7 +305,7 @@ static void idle(sim_t *sim, int variant)
     story_hush(sim, false);
 }
 
-static void unreachable(sim_t *sim, int variant)
+static void blocked(sim_t *sim, int variant)
 {
     preference_run_t run = begin(sim, "1", "1", "1");
 
@@ -334,6 +334,6 @@ const story_t sim_stories_preferences[] = {
      planned_handover, 6},
     {"pref passed", "... but does not wait for an unfit one", NULL, defaults, planned_beside_unfit, 2},
     {"pref slow", "a preference waits while all disks are slow", "preference_ignores_latency", defaults, slow_disks, 1},
-    {"pref blocked", "... and while a member could not connect", "preference_ignores_probes", defaults, unreachable, 2},
+    {"pref blocked", "... and while a member could not connect", "preference_ignores_probes", defaults, blocked, 2},
     {"pref idle", "one slow write does not block a preference", "slow_write_never_expires", defaults, idle, 2},
     {NULL, NULL, NULL, NULL, NULL, 0}};
