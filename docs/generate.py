@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """generate.py -- writes the references of settings, metrics, commands and the C API, from the source.
 
     docs/generate.py             after a change of src/config/config.def, src/admin/*.def or a public header

@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """Checks bundled libraries for updates, and writes their bill of materials.
 
     libraries.py check AVAILABLE     fails unless each library is as new as in AVAILABLE, from `apt-cache dumpavail`

@@ -176,7 +176,7 @@ stage_symbols() {
 
 stage_sbom() {
     local notices product
-    /usr/bin/python3 -m pip install --quiet --no-compile --target "$work/tools" 'cyclonedx-python-lib[json-validation]==11.*'
+    python3 -m pip install --quiet --no-compile --target "$work/tools" 'cyclonedx-python-lib[json-validation]==11.*'
     for notices in "$dist"/*.notices.txt; do
         product=$(basename "$notices" .notices.txt)
         libraries_in "$notices" |

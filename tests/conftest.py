@@ -175,7 +175,7 @@ def repeating_command(item):
             words.append('--%s=%s' % (name, os.path.abspath(value)))
     words += ['--' + name for name in ('long', 'together', 'zookeeper') if item.config.getoption(name)]
     words += ['--rounds=%d' % options.rounds] if options.rounds else []
-    return '/usr/bin/python3 -m ' + shlex.join(words)
+    return 'unix/python.sh -m ' + shlex.join(words)
 
 
 @pytest.hookimpl(hookwrapper=True)

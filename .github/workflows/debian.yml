@@ -12,7 +12,7 @@ jobs:
   test:
     runs-on: ubuntu-latest
     container:
-      image: buildpack-deps:bookworm-scm  # has git, so the checkout is a clone
+      image: python:3.15-bookworm  # has git, so the checkout is a clone
       options: --privileged --init  # tests create namespaces, and leave orphans to be reaped
     steps:
       - uses: actions/checkout@v5

@@ -101,7 +101,7 @@ def from_pypi(requirements):
         _download(requirements.parent.name, sys.executable, '-m', 'pip', 'install', '--quiet', '--no-deps', '--target', folder / 'root',
                   '--requirement', requirements)
 
-    return _once(_name_for(requirements), fill) / 'root'
+    return _once('%s-%s' % (_name_for(requirements), sys.implementation.cache_tag), fill) / 'root'
 
 
 def from_npm_lock(lock):

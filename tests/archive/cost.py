@@ -1,6 +1,6 @@
 """cost.py -- measures what archiving costs a server under full write load.
 
-    PYTHONPATH=tests /usr/bin/python3 -m archive.cost --server build/bin/zkserver [--seconds 20] [--pairs 10]
+    unix/python.sh -m archive.cost --server build/bin/zkserver [--seconds 20] [--pairs 10]
         [--bytes 128] [--archive FOLDER] [--set KEY=VALUE]...
 
 A server with archive.dir and one without are both under load, and take turns: one runs while the other is suspended.

@@ -1,6 +1,6 @@
 """counting.py -- measures what the counting for `top` costs: instructions of the main thread, and memory.
 
-    cd tests && /usr/bin/python3 -m bench.counting ../build/bin [--before OTHER/zkserver]
+    unix/python.sh -m bench.counting build/bin [--before OTHER/zkserver]
 
 The build must be optimised and have debugging information (RelWithDebInfo). Its server runs under callgrind, which
 says how many instructions each line has taken. The counting is the lines of replica/traffic.* and replica/samples.*,

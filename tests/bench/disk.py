@@ -1,6 +1,6 @@
 """disk.py -- measures how much disk a server uses while small writes change a tree of a given size.
 
-    PYTHONPATH=tests /usr/bin/python3 -m bench.disk --server build/bin/zkserver [--megabytes 500] [--rate 50000]
+    unix/python.sh -m bench.disk --server build/bin/zkserver [--megabytes 500] [--rate 50000]
         [--seconds 600]
 
 It uses the default settings, and is not part of the tests.  It fills a tree with znodes of 1 kB, then changes 16

@@ -1,6 +1,6 @@
 """fairness.py -- measures a quiet client's latency beside a client that has 10,000 requests under way.
 
-    PYTHONPATH=tests /usr/bin/python3 -m bench.fairness --server build/bin/zkserver [--before OLDER/zkserver]
+    unix/python.sh -m bench.fairness --server build/bin/zkserver [--before OLDER/zkserver]
         [--threads 0,1] [--only WORD]... [--seconds 2] [--rounds 3]
 
 The quiet client makes 200 requests a second.  Each round measures it on idle servers and then beside the busy client;

@@ -1,6 +1,6 @@
 """library.py -- compares the speed of libpaddock with that of Debian's ZooKeeper C library.
 
-    PYTHONPATH=tests /usr/bin/python3 -m bench.library --build build-test/native [--rounds 31]
+    unix/python.sh -m bench.library --build build-test/native [--rounds 31]
 
 One program, clib/calls.c, is linked with each library, and calls the same server.  In each round the two libraries run
 one after the other, in alternating order.  The table has the medians of the times, and the medians of the rounds' ratios.

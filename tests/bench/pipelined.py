@@ -1,6 +1,6 @@
 """pipelined.py -- compares builds with 1,000 writes in flight per connection, and measures the cost of a learner.
 
-    PYTHONPATH=tests /usr/bin/python3 -m bench.pipelined [--seconds 1] [--rounds 3] OLDER/bin/zkserver build/bin/zkserver
+    unix/python.sh -m bench.pipelined [--seconds 1] [--rounds 3] OLDER/bin/zkserver build/bin/zkserver
 
 The builds alternate in each round, and the medians count. The machine should be otherwise idle.
 """

@@ -253,7 +253,7 @@ def write_reports(options, results):
     try:
         from bench import plots
     except ImportError as reason:
-        print("left out: plots: %s (Debian: python3-matplotlib)" % reason)
+        print("left out: plots: %s (run unix/setup-debian.sh bench)" % reason)
         plots = None
     results["plots"] = plots.draw_all(results, options.out) if plots else []
     (options.out / "results.md").write_text(report.whole(results))

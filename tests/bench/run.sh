@@ -45,4 +45,4 @@ if [ -z "$server" ]; then
     set -- --server "$top/build/bin/zkserver" "$@"
 fi
 export OPENSSL_CONF=/dev/null # a system policy may select a key exchange that costs ten times as much
-PYTHONPATH=$top/tests exec /usr/bin/python3 -m bench.run "$@"
+exec "$top/unix/python.sh" -m bench.run "$@"

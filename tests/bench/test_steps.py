@@ -1,6 +1,6 @@
 """test_steps.py -- tests that no operation on a large tree blocks the leader for long, unless the leader has announced it.
 
-    /usr/bin/python3 -m pytest --long -s tests/bench/test_steps.py -k million    prints the longest step of each operation
+    unix/python.sh -m pytest --long -s tests/bench/test_steps.py -k million    prints the longest step of each operation
 """
 import re
 import time

@@ -1,7 +1,7 @@
 """threads.py -- measures how much processor time a server's main thread needs for an operation, with and without
 threads for sockets (ioThreads).
 
-    PYTHONPATH=tests /usr/bin/python3 -m bench.threads --server build/bin/zkserver [--threads 0,1]
+    unix/python.sh -m bench.threads --server build/bin/zkserver [--threads 0,1]
         [--before OLDER/bin/zkserver] [--seconds 5]
 
 Needs Linux, whose /proc tells the time of each thread.  The servers take turns in each round, so that a slow minute

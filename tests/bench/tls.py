@@ -1,6 +1,6 @@
 """tls.py -- measures clients over TLS beside plain ones.
 
-    PYTHONPATH=tests /usr/bin/python3 -m bench.tls --server build/bin/zkserver [--seconds 5] [--rounds 3]
+    unix/python.sh -m bench.tls --server build/bin/zkserver [--seconds 5] [--rounds 3]
 
 TLS is measured with the default ioThreads, and with ioThreads=0.
 All clients show a certificate.  The servers take turns in each round, and the median counts.

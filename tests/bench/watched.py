@@ -1,6 +1,6 @@
 """watched.py -- measures what monitoring costs a loaded server: a scrape of its metrics each second, and an open console.
 
-    PYTHONPATH=tests /usr/bin/python3 -m bench.watched --server build/bin/zkserver [--seconds 2] [--rounds 12]
+    unix/python.sh -m bench.watched --server build/bin/zkserver [--seconds 2] [--rounds 12]
 
 First without a load, where nothing else blurs it: the processor time that the observers cost a server with 100,000
 znodes and 1,000 sessions, as a share of one core.  Then under loads: in half of the rounds the same observers look at

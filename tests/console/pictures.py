@@ -1,6 +1,6 @@
 """pictures.py -- takes pictures of the console as an operator sees it, to be looked at by a person.
 
-    PYTHONPATH=tests /usr/bin/python3 -m console.pictures FOLDER [--server PATH] [--incidents | --interruptions]
+    unix/python.sh -m console.pictures FOLDER [--server PATH] [--incidents | --interruptions]
 
 They show an ensemble of three in light and dark, on a desktop and a phone, with 100,000 children, and with a member
 down; or, with --incidents, history and the answers of all servers, with plain and with odd names; or, with

@@ -1,6 +1,6 @@
 """consumer.py -- follows the changes below a path, and appends them to a file that survives its own death.
 
-    PYTHONPATH=tests /usr/bin/python3 -m feed.consumer PATH FILE PORT...
+    unix/python.sh -m feed.consumer PATH FILE PORT...
 
 For each answer of a server one write appends a line for each change (`zxid operation version path`) and the line
 `at ZXID`. A consumer that starts with such a file drops what follows the last whole `at` line, and goes on from there.

@@ -1,6 +1,6 @@
 """certificates.py -- makes an authority and the good and bad certificates that tests of TLS need.
 
-  PYTHONPATH=tests /usr/bin/python3 -m harness.certificates DIR [--pkcs12] [--jks]
+  unix/python.sh -m harness.certificates DIR [--pkcs12] [--jks]
 
 writes into DIR, each certificate as NAME.key, NAME.crt, and NAME.pem with both for Java and for zoo.cfg:
 

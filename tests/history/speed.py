@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """speed.py -- measures how fast zktool history reads large logs.
 
     speed.py --tool build/bin/zktool [--megabytes 1000] [--value 200] [--work DIR]

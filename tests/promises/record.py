@@ -1,6 +1,6 @@
 """record.py -- writes the tables of the last release from its programs and its source tree; see README.md.
 
-    PYTHONPATH=tests /usr/bin/python3 -m promises.record BUILD [--source FOLDER]
+    unix/python.sh -m promises.record BUILD [--source FOLDER]
 """
 
 import argparse

@@ -46,8 +46,8 @@ lint_c() {
         --max-configs=12 -D__GNUC__ -DZK_MUTANTS -U_MSC_VER -U__MINGW_PRINTF_FORMAT -Isrc -Itests "$@"
 }
 lint_shell() { shellcheck -f gcc "$@"; }
-lint_python() { /usr/bin/python3 -m flake8 --config tests/tidy/flake8.ini "$@"; }
-lint_types() { mypy --strict --no-error-summary "$@"; }
+lint_python() { unix/python.sh -m flake8 --config tests/tidy/flake8.ini "$@"; }
+lint_types() { unix/python.sh -m mypy --strict --no-error-summary "$@"; }
 lint_javascript() {
     local modules=${XDG_CACHE_HOME:-$HOME/.cache}/paddock/eslint/node_modules # from unix/setup-debian.sh test
     NODE_PATH=$modules "$modules/.bin/eslint" -c tests/tidy/eslint.config.cjs "$@"

@@ -1,6 +1,7 @@
 """Tests that the test selection, the list of suites and the linters notice what they should."""
 
 import shutil
+import sys
 from pathlib import Path
 
 import pytest
@@ -26,7 +27,7 @@ def checkout(folder):
 
 def test_an_edit_selects_the_process_tests_of_its_file(checkout):
     (checkout / 'src/store/standalone_run.c').write_text('')
-    lines = run('/usr/bin/python3', HERE / 'changed.py', checkout).stdout.splitlines()
+    lines = run(sys.executable, HERE / 'changed.py', checkout).stdout.splitlines()
     assert lines == ['other run unix/test.sh outcomes', 'pytest tests/ensemble/test_standalone_data.py', 'unit']
 
 

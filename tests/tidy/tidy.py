@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3
 """tidy.py -- checks rules of the source that a compiler does not know.
 
     tests/tidy/tidy.py [CHECKOUT]

@@ -1,6 +1,6 @@
 """record.py -- writes a transcript again from what zkcli shows, to be compared with its tutorial by hand.
 
-    PYTHONPATH=tests /usr/bin/python3 -m tutorials.record BUILD NAME
+    unix/python.sh -m tutorials.record BUILD NAME
 """
 
 import argparse

@@ -4,7 +4,6 @@ import glob
 import os
 import re
 import subprocess
-import sys
 from pathlib import Path
 
 import pytest
@@ -143,4 +142,4 @@ def test_the_python_binding_works_with_our_library(build, server, replaced, fold
     path = os.path.dirname(python_binding()) + ':' + os.environ['PYTHONPATH']
     env = {**replaced, 'PYTHONPATH': path, 'LD_PRELOAD': folder + '/shim.so'}
     with programs.loading_only(build) as tracing:
-        assert run(sys.executable, HERE / 'binding.py', server.address, env={**env, **tracing}).stdout == 'all well\n'
+        assert run('/usr/bin/python3', HERE / 'binding.py', server.address, env={**env, **tracing}).stdout == 'all well\n'
