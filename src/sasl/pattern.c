@@ -60,9 +60,13 @@ apr_status_t zk_pattern_compile(const zk_pattern_t **pattern, const char *text, 
     return APR_SUCCESS;
 }
 
-/* Java treats line ends differently, and PCRE2 takes the long s and the Kelvin sign for other cases of s and k. */
+/* Java treats line ends differently, and PCRE2 takes the long s and the Kelvin sign for other cases of s and k.
+ * For a word boundary, Java 17 knows all letters, and Java 25 only those of ASCII. */
 static bool has_ambiguous_character(const zk_pattern_t *pattern, const char *text)
 {
+    for (const char *at = text; pattern->translation.has_word_boundary && *at != '\0'; at++)
+        if (!apr_isascii(*at))
+            return true;
     return strpbrk(text, "\r\n") != NULL || strstr(text, "\xc2\x85") != NULL || strstr(text, "\xe2\x80\xa8") != NULL ||
            strstr(text, "\xe2\x80\xa9") != NULL ||
            (pattern->translation.ignores_case &&

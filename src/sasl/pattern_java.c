@@ -2,7 +2,7 @@
  *
  * PCRE2 accepts much of Java's syntax with another meaning, so nothing is passed on unread.
  *
- * Facts: java.util.regex.Pattern of OpenJDK 17; tests/security/test_name_rules.py compares the two. */
+ * Facts: java.util.regex.Pattern of OpenJDK 17 and 25; tests/security/test_name_rules.py compares the two. */
 #include "sasl/pattern_java.h"
 
 #include <stdlib.h>
@@ -10,8 +10,6 @@
 #include <apr_lib.h>
 #include <apr_strings.h>
 
-#define WORD "[\\p{L}\\p{Nd}\\p{Mn}_]" /* for \b, unlike for \w, Java knows all letters */
-#define BOUNDARY "(?<=" WORD ")(?!" WORD ")|(?<!" WORD ")(?=" WORD ")"
 #define DIGITS "0123456789"
 #define FORMAT(parser, ...) apr_psprintf((parser)->pool, __VA_ARGS__)
 
@@ -274,8 +272,10 @@ static const char *translate_atom(java_parser_t *parser)
         return "(?:\\A)";
     if (take(parser, "$") || take(parser, "\\z") || take(parser, "\\Z"))
         return "(?:\\z)";
-    if (take(parser, "\\b") || take(parser, "\\B"))
-        return at[1] == 'b' ? "(?=" BOUNDARY ")" : "(?!" BOUNDARY ")";
+    if (take(parser, "\\b") || take(parser, "\\B")) {
+        parser->result->has_word_boundary = true;
+        return FORMAT(parser, "(?:\\%c)", at[1]);
+    }
     if (at[0] == '\\' && at[1] >= '1' && at[1] <= '9' && !apr_isdigit(at[2])) {
         parser->at += 2;
         parser->referenced |= UINT32_C(1) << (at[1] - '0');

@@ -280,8 +280,8 @@ apr_status_t zk_sasl_rules_apply(const zk_sasl_rules_t *rules, const char **iden
                        rule->text, principal);
     if (rv == ZK_E_UNSUPPORTED)
         return zk_note(note, ZK_E_NOT_FOUND,
-                       "the auth_to_local rule %s cannot be applied: the principal is not UTF-8, or has a line end, "
-                       "U+017F or U+212A",
+                       "the auth_to_local rule %s cannot be applied: the principal is not UTF-8, has a line end, "
+                       "U+017F or U+212A, or is not ASCII although the rule has a word boundary",
                        rule->text);
     if (rv != APR_SUCCESS)
         return zk_note(

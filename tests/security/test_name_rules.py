@@ -46,6 +46,12 @@ def make_cases(chance, count):
             yield '%s\t%s@R' % (rule, ''.join(chance.choices('aaaabbbAB-&1öÖ', k=chance.randint(1, 7))))
 
 
+def depends_on_the_jvm(case):
+    """Java 17 and 25 find different word boundaries beside letters that are not ASCII, so Paddock must give no name."""
+    rule, principal = case.split('\t')
+    return r'\b' in rule.lower() and not principal.isascii()
+
+
 @pytest.mark.parametrize('count', [10000, pytest.param(300000, marks=pytest.mark.long)])
 def test_a_rule_is_rejected_or_gives_the_name_that_zookeeper_gives(build, java, count):
     if not os.path.exists(build.program('name_rules')):
@@ -59,4 +65,4 @@ def test_a_rule_is_rejected_or_gives_the_name_that_zookeeper_gives(build, java, 
     # ZooKeeper gives no name at all where it cannot compile the rule.
     compared = [row for row in zip(cases, ours, theirs) if not row[1].startswith('rejected') and row[2] != 'none']
     assert len(compared) > len(cases) / 2
-    assert [row for row in compared if row[1] != row[2]][:10] == []
+    assert [row for row in compared if row[1] != ('none' if depends_on_the_jvm(row[0]) else row[2])][:10] == []

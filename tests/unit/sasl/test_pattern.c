@@ -48,7 +48,6 @@ static void matches_are_those_of_java(void)
         {"(?<=^|a{1,2}-?)(b)", "cb a-b", "[b][b]"},
         {"(?<!a-?)b.", "a-b1 ab2 b3", "[b3]"},
         {"(?i)\xc3\xb6", "\xc3\x96", ""},
-        {"\\br", "j\xc3\xb6r", ""},
         {"[[:digit:]]+", "d12", "[12]"}, /* POSIX's form, which Java does not have */
     };
 
@@ -85,6 +84,8 @@ static void a_search_that_may_end_differently_in_java_is_undecided(void)
     CU_ASSERT_EQUAL(zk_pattern_find(pattern, text, 0, &match), APR_SUCCESS);
     for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++)
         CU_ASSERT_EQUAL(zk_pattern_find(pattern, texts[i], 0, &match), ZK_E_UNSUPPORTED);
+    CU_ASSERT_EQUAL_FATAL(zk_pattern_compile(&pattern, "\\br", false, zk_test_pool(), &note), APR_SUCCESS);
+    CU_ASSERT_EQUAL(zk_pattern_find(pattern, "j\xc3\xb6r", 0, &match), ZK_E_UNSUPPORTED);
 }
 
 static const zk_test_t tests[] = {
