@@ -141,9 +141,15 @@ static void explain_reason(zk_tls_side_t *side, int number, const char *reason)
     case SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED:
         explain_refused(side, reason);
         break;
+    case SSL_R_SSLV3_ALERT_HANDSHAKE_FAILURE:
+        /* A server that has sent its certificate has found a cipher.  In TLS 1.2, it also sends this alert if ours is missing. */
+        if (!side->is_accepted && SSL_get0_peer_certificate(side->ssl) != NULL)
+            explain_refused(side, reason);
+        else
+            explain_no_cipher(side, reason);
+        break;
     case SSL_R_NO_SHARED_CIPHER:
     case SSL_R_NO_SUITABLE_SIGNATURE_ALGORITHM:
-    case SSL_R_SSLV3_ALERT_HANDSHAKE_FAILURE:
         explain_no_cipher(side, reason);
         break;
     case SSL_R_UNSUPPORTED_PROTOCOL:
