@@ -180,7 +180,8 @@ build_with_cmake() # SOURCE LIBRARY OPTION...
     source=$1 library=$2
     shift 2
     cmake -S "$source" -B "$work/$library" -G Ninja --toolchain "$here/mingw64.cmake" -DCMAKE_BUILD_TYPE=None \
-        -DCMAKE_C_FLAGS="-O2 -w $hardening" -DCMAKE_INSTALL_PREFIX="$dest" -Wno-dev -Wno-deprecated "$@" >/dev/null
+        -DCMAKE_C_FLAGS="-O2 -w $hardening" -DCMAKE_INSTALL_PREFIX="$dest" -Wno-deprecated --no-warn-unused-cli \
+        -DCMAKE_POLICY_VERSION_MINIMUM=3.5 "$@" >/dev/null
     cmake --build "$work/$library" -j "${JOBS:-2}" --target install >/dev/null
     write_notice "$source" "$library"
 }
