@@ -211,8 +211,14 @@ def answers_of_members(kind):
         wait_for_value(member.zxid, ensemble[3].zxid(), 'the zxid of %s' % member)
     ports = {str(getattr(member, port)): '%s-%d' % (port, member.sid)
              for member in ensemble for port in ('port', 'quorum_port', 'election_port')}
-    return {(name, member.sid): re.sub(r'\d+', lambda number: ports.get(number[0], number[0]),
-                                       web.ask(member, '/commands/' + name).text)
+
+    def answer(member, name):
+        text = web.ask(member, '/commands/' + name).text
+        if name == 'zabstate':  # Java finds the fields of an address by reflection, in an order that depends on the JVM
+            text = json.dumps(json.loads(text), sort_keys=True)
+        return re.sub(r'\d+', lambda number: ports.get(number[0], number[0]), text)
+
+    return {(name, member.sid): answer(member, name)
             for member in ensemble
             for name in ('leader', 'voting_view', 'zabstate', 'observers', 'is_read_only', 'hash')}
 

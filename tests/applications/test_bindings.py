@@ -15,7 +15,6 @@ from harness.server import Server
 from harness.waiting import wait_for
 
 NODE = Path(__file__).parent / 'node-zookeeper'
-NODE_HEADERS = '/usr/include/node'
 INCLUDES = (programs.INCLUDE, programs.INCLUDE + '/zookeeper')
 CONFIG = {'forceSync': 'no'}
 # This test expects the order of Java's HashSet, which ZooKeeper does not guarantee and Paddock's server does not have.
@@ -41,13 +40,15 @@ def copy_of_contrib(name):
 @pytest.fixture(scope='module')
 def node_package(build):
     """A copy outside of node_modules, where the test runner would ignore its tests."""
-    need('node', 'c++', NODE_HEADERS + '/node.h')
+    need('node', 'c++')
+    headers = Path(shutil.which('node')).resolve().parents[1] / 'include/node'
+    need(f'{headers}/node.h')
     modules = fetching.from_npm_lock(NODE / 'package-lock.json')
     package = shutil.copytree(modules / 'zookeeper', Path(cleanup.folder(), 'zookeeper'))
     (package / 'node_modules').symlink_to(modules)
     (package / 'build/Release').mkdir(parents=True)
     compile_module(build, 'paddock_st', 'c++', package / 'src/node-zk.cpp', package / 'build/Release/zookeeper.node',
-                   '-std=c++20', '-I' + NODE_HEADERS, '-I%s/nan' % modules)
+                   '-std=c++20', f'-I{headers}', '-I%s/nan' % modules)
     return package
 
 

@@ -93,6 +93,7 @@ class Server:
 
     java_heap = '512m'
     java_options = JAVA_FOR_SHORT_RUNS
+    jvm = 'java'
     java_classpath = JAVA_CLASSPATH
     java_jars = ()  # beside java_classpath
 
@@ -179,7 +180,7 @@ class Server:
             return command_of(self.kind) + [self.config_path], {'SERVER_JVMFLAGS': ' '.join(flags)}
         need_java()
         classpath, main = self._java_program()
-        return ['java', '-Xmx' + self.java_heap, *self.java_options, '-Dfile.encoding=UTF-8',
+        return [self.jvm, '-Xmx' + self.java_heap, *self.java_options, '-Dfile.encoding=UTF-8',
                 '-Dorg.slf4j.simpleLogger.defaultLogLevel=warn', *flags,
                 '-cp', ':'.join([classpath, *self.java_jars]), main, self.config_path], {}
 

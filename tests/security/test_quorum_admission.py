@@ -7,6 +7,7 @@ from ensemble.lists import NO_QUORUM_YET, Reconfigurable
 from harness import wire as w
 from harness.client import Client
 from harness.server import OBSERVER
+from harness.trees import read_tree
 from harness.waiting import wait_for
 from security import quorum
 
@@ -65,6 +66,7 @@ def test_a_client_that_is_named_like_a_listed_host_is_no_server(sole, authority,
 def test_a_server_certificate_joins_and_shadows_through_nat(sole, authority, ours):
     sole[1].host, sole[1].cfg[KEY_STORE] = '127.0.0.11', authority.issue('first', '/CN=first', 'IP:127.0.0.11')
     assert shadows.verdict_beside(ours, sole.start()[1]).code == shadows.CAN
+    wait_for(lambda: not any(path.endswith('/c') for path in read_tree(sole[1])), 'the deletion of the empty containers')
     new = launch_second(sole, ours, authority.issue('second', '/CN=second', 'IP:127.0.0.12', usage=BOTH))
     sole.settle()
     new.observer = False

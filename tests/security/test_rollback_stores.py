@@ -1,7 +1,8 @@
 """test_rollback_stores.py -- compares the verdict of `zktool check --for java` on each kind of store with ZooKeeper.
 
-Paddock serves with every store here. The check must pass a store exactly if ZooKeeper completes a handshake with it, on the
-client port and between servers. One JVM runs ZooKeeper's listeners for all stores; --long also starts a whole server for each."""
+Paddock serves with every store here. The check does not know the JVM, so it must pass a store exactly if ZooKeeper completes a
+handshake with it on each of JVMS, on the client port and between servers. One process on each JVM runs ZooKeeper's listeners for all
+stores; --long also starts whole servers."""
 
 import re
 import socket
@@ -17,7 +18,8 @@ from harness.ensemble import Ensemble
 from harness.processes import run, spawn
 from harness.waiting import PATIENCE, wait_for
 
-pytestmark = pytest.mark.apart('the test chooses the stores')
+JVMS = ('java', '/usr/lib/jvm/default-java/bin/java')  # the latest, and Debian's
+pytestmark = [pytest.mark.apart('the test chooses the stores'), pytest.mark.needs(*JVMS)]
 
 PREFIXES = ('ssl.', 'ssl.quorum.')
 SHELL = f"""set -e; umask 077; P={PASSWORD}
@@ -144,6 +146,11 @@ def probe_server(member, ca, kind):
     return results
 
 
+def on_all(results):
+    """For each port, whether it works in all RESULTS."""
+    return [all(port) for port in zip(*results, strict=True)]
+
+
 def check(build, member, ca):
     """Whether the check passes the store for each of PREFIXES, and its output."""
     assert probe_server(member, ca, build.server) == [True, True], member.cfg
@@ -166,16 +173,19 @@ def follow_advice(ca, store, output):
 @pytest.mark.parametrize('names', [pytest.param(IN_CI, id='common'), pytest.param(STORES, id='all', marks=pytest.mark.long)])
 def test_the_verdict_equals_zookeepers_listeners(build, java, ca, names):
     command = programs.compile_java(Path(__file__).with_name('StorePorts.java'), classpath=releases.classpath(releases.REFERENCE),
-                                    lint='all,-path,-try,-classfile')
-    jvm = spawn(*command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+                                    lint='all,-path,-try,-classfile', release=17)
+    jvms = [spawn(jvm, *command[1:], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) for jvm in JVMS]
     wrong = []
+
+    def probe_listeners(jvm, member):
+        print(member.config_path, file=jvm.stdin, flush=True)
+        return [accepts(ca, int(port)) for port in jvm.stdout.readline().split()]
 
     def compare(name, store):
         member = create_member(build.server, ca, name, store)
         passes, output = check(build, member, ca)
-        print(member.config_path, file=jvm.stdin, flush=True)
-        works = [accepts(ca, int(port)) for port in jvm.stdout.readline().split()]
-        if passes != works:
+        works = [probe_listeners(jvm, member) for jvm in jvms]
+        if passes != on_all(works):
             wrong.append(f'{name}: ZooKeeper accepts: {works}; {output}')
         return output
 
@@ -192,4 +202,7 @@ def test_the_verdict_equals_a_whole_server(build, java, ca, name):
     member = create_member(build.server, ca, name, write_store(ca, name))
     member.java_classpath = releases.classpath(releases.REFERENCE)
     passes, output = check(build, member, ca)
-    assert passes == probe_server(member, ca, java), output
+    works = []
+    for member.jvm in JVMS:
+        works.append(probe_server(member, ca, java))
+    assert passes == on_all(works), output
