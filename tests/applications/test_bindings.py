@@ -46,6 +46,7 @@ def node_package(build):
     modules = fetching.from_npm_lock(NODE / 'package-lock.json')
     package = shutil.copytree(modules / 'zookeeper', Path(cleanup.folder(), 'zookeeper'))
     (package / 'node_modules').symlink_to(modules)
+    run('sed', '-i', 's/ DEFAULT,/ {},/', package / 'src/node-zk.cpp')  # as in docs/c-client.md
     (package / 'build/Release').mkdir(parents=True)
     compile_module(build, 'paddock_st', 'c++', package / 'src/node-zk.cpp', package / 'build/Release/zookeeper.node',
                    '-std=c++20', f'-I{headers}', '-I%s/nan' % modules)
