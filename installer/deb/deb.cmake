@@ -157,7 +157,6 @@ set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_COMPRESSION_TYPE xz)
 set(CPACK_DEBIAN_PACKAGE_MAINTAINER ${ZK_DEB_MAINTAINER})
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
-set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 
 set(zk_about "Paddock speaks the protocol of Apache ZooKeeper and reads and writes its
 files, in a few megabytes and without a Java virtual machine: clients
@@ -170,6 +169,7 @@ set(CPACK_DEBIAN_DEB_SERVER_PACKAGE_NAME paddock)
 set(CPACK_DEBIAN_DEB_SERVER_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_DEB_SERVER_PACKAGE_DEPENDS "paddock-tools (= ${PROJECT_VERSION}), debconf (>= 0.5) | debconf-2.0, init-system-helpers (>= 1.52), systemd | systemd-standalone-sysusers")
 set(CPACK_DEBIAN_DEB_SERVER_PACKAGE_SUGGESTS rclone)
+set(CPACK_DEBIAN_DEB_SERVER_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 set(CPACK_DEBIAN_DEB_SERVER_PACKAGE_CONTROL_EXTRA ${zk_deb}/server/postinst ${zk_deb}/server/prerm
   ${zk_deb}/server/postrm ${zk_deb}/server/config ${zk_deb}/server/templates ${zk_deb}/server/conffiles)
 set(CPACK_COMPONENT_DEB_SERVER_DESCRIPTION "coordination server compatible with ZooKeeper\n${zk_about} the server, as a service of systemd with any number\nof instances.")
@@ -184,6 +184,8 @@ file(WRITE ${zk_deb_stage}/library/shlibs "libpaddock ${PADDOCK_SOVERSION} libpa
 libpaddock_st ${PADDOCK_SOVERSION} libpaddock${PADDOCK_SOVERSION} (>= ${PROJECT_VERSION})
 ")
 file(WRITE ${zk_deb_stage}/library/triggers "activate-noawait ldconfig\n")
+# CONTROL_STRICT_PERMISSION would make the triggers executable in CPack 4.
+file(CHMOD ${zk_deb_stage}/library/shlibs ${zk_deb_stage}/library/triggers PERMISSIONS OWNER_READ OWNER_WRITE GROUP_READ WORLD_READ)
 set(CPACK_DEBIAN_DEB_LIBRARY_PACKAGE_CONTROL_EXTRA ${zk_deb_stage}/library/shlibs
   ${zk_deb_stage}/library/triggers)
 set(CPACK_COMPONENT_DEB_LIBRARY_DESCRIPTION "client library with ZooKeeper's C interface\n${zk_about} the client library for programs with threads, and\nfor those with an event loop of their own.")
