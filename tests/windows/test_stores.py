@@ -23,12 +23,12 @@ pytestmark = pytest.mark.builds('windows')
 def issue_below(authority, name):
     """NAME, for this host, from the intermediate authority `middle`."""
     path = authority.path
-    for issued, issuer, extension in (('middle', 'ca', 'basicConstraints=critical,CA:TRUE'),
-                                      (name, 'middle', 'subjectAltName=' + HERE)):
+    for issued, issuer, extension in (('middle', 'ca', '-extensions=root'),
+                                      (name, 'middle', '-addext=subjectAltName=' + HERE)):
         authority.make_key(issued)
         run('openssl', 'req', '-x509', '-new', '-config', authority.configuration, '-subj', '/CN=' + issued,
             '-key', path(issued + '.key'), '-CA', path('ca.pem' if issuer == 'ca' else 'middle.crt'),
-            '-CAkey', path(issuer + '.key'), '-addext', extension, '-out', path(issued + '.crt'))
+            '-CAkey', path(issuer + '.key'), extension, '-out', path(issued + '.crt'))
 
 
 @pytest.fixture(scope='module')
