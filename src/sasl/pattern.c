@@ -14,10 +14,14 @@
 /* Of one search: its steps, and its memory in KiB. */
 #define LIMITS "(*LIMIT_MATCH=1000000)(*LIMIT_HEAP=16384)"
 #define OPTIONS (PCRE2_ANCHORED | PCRE2_UTF | PCRE2_DOTALL | PCRE2_NO_AUTO_POSSESS | PCRE2_NO_START_OPTIMIZE)
+/* The characters of a word for \b depend on the version of Java. */
+#define WORD_OF_JAVA_17 "[\\p{L}\\p{Nd}\\p{Mn}_]"
+#define WORD_OF_JAVA_25 "\\w"
 
 struct zk_pattern {
     zk_pattern_translation_t translation;
     pcre2_code *code;
+    pcre2_code *code_of_java_25; /* NULL without a word boundary */
 };
 
 int zk_pattern_letter_bytes(const char *at)
@@ -35,65 +39,83 @@ static apr_status_t free_code(void *code)
     return APR_SUCCESS;
 }
 
+/* Returns NULL, or the reason why TRANSLATED is rejected. */
+static const char *compile(pcre2_code **code, const char *translated, const char *word, bool is_whole, apr_pool_t *pool)
+{
+    /* The expression finds its own start, because PCRE2 would count the steps for each start anew. */
+    const char *text = apr_psprintf(pool, LIMITS "(?(DEFINE)(?<word>%s))%s(?:%s)%s", word, is_whole ? "" : ".*?\\K",
+                                    translated, is_whole ? "\\z" : "");
+    PCRE2_UCHAR message[128];
+    PCRE2_SIZE offset;
+    int error;
+
+    *code = pcre2_compile((PCRE2_SPTR)text, PCRE2_ZERO_TERMINATED, OPTIONS, &error, &offset, NULL);
+    if (*code == NULL) {
+        pcre2_get_error_message(error, message, sizeof(message));
+        return apr_pstrdup(pool, (const char *)message);
+    }
+    apr_pool_cleanup_register(pool, *code, free_code, apr_pool_cleanup_null);
+    return NULL;
+}
+
 apr_status_t zk_pattern_compile(const zk_pattern_t **pattern, const char *text, bool is_whole, apr_pool_t *pool,
                                 zk_note_t *note)
 {
     zk_pattern_t *made = apr_pcalloc(pool, sizeof(*made));
     const char *error = zk_pattern_translate(&made->translation, text, pool);
-    PCRE2_UCHAR message[128];
-    PCRE2_SIZE offset;
-    int code;
 
-    if (error == NULL) {
-        /* The expression finds its own start, because PCRE2 would count the steps for each start anew. */
-        const char *translated =
-            apr_psprintf(pool, is_whole ? LIMITS "(?:%s)\\z" : LIMITS ".*?\\K(?:%s)", made->translation.text);
-
-        made->code = pcre2_compile((PCRE2_SPTR)translated, PCRE2_ZERO_TERMINATED, OPTIONS, &code, &offset, NULL);
-        pcre2_get_error_message(code, message, sizeof(message));
-        error = (const char *)message;
-    }
-    if (made->code == NULL)
+    if (error == NULL)
+        error = compile(&made->code, made->translation.text, WORD_OF_JAVA_17, is_whole, pool);
+    if (error == NULL && made->translation.has_word_boundary)
+        error = compile(&made->code_of_java_25, made->translation.text, WORD_OF_JAVA_25, is_whole, pool);
+    if (error != NULL)
         return zk_note(note, ZK_E_CONFIG, "the regular expression '%s' cannot be used: %s", text, error);
-    apr_pool_cleanup_register(pool, made->code, free_code, apr_pool_cleanup_null);
     *pattern = made;
     return APR_SUCCESS;
 }
 
-/* Java treats line ends differently, and PCRE2 takes the long s and the Kelvin sign for other cases of s and k.
- * For a word boundary, Java 17 knows all letters, and Java 25 only those of ASCII. */
+/* Java treats line ends differently, and PCRE2 takes the long s and the Kelvin sign for other cases of s and k. */
 static bool has_ambiguous_character(const zk_pattern_t *pattern, const char *text)
 {
-    for (const char *at = text; pattern->translation.has_word_boundary && *at != '\0'; at++)
-        if (!apr_isascii(*at))
-            return true;
     return strpbrk(text, "\r\n") != NULL || strstr(text, "\xc2\x85") != NULL || strstr(text, "\xe2\x80\xa8") != NULL ||
            strstr(text, "\xe2\x80\xa9") != NULL ||
            (pattern->translation.ignores_case &&
             (strstr(text, "\xc5\xbf") != NULL || strstr(text, "\xe2\x84\xaa") != NULL));
 }
 
-apr_status_t zk_pattern_find(const zk_pattern_t *pattern, const char *text, int from, zk_pattern_match_t *match)
+static apr_status_t find(const pcre2_code *code, int groups, const char *text, int from, zk_pattern_match_t *match)
 {
-    pcre2_match_data *data;
-    int result;
+    pcre2_match_data *data = pcre2_match_data_create_from_pattern(code, NULL);
+    int result = pcre2_match(code, (PCRE2_SPTR)text, strlen(text), (size_t)from, PCRE2_NO_UTF_CHECK, data, NULL);
 
-    /* PCRE2's own check of UTF-8 would hide the start of TEXT from a lookbehind. */
-    if (!zk_utf8_is_valid(text, strlen(text)) || has_ambiguous_character(pattern, text))
-        return ZK_E_UNSUPPORTED;
-    data = pcre2_match_data_create_from_pattern(pattern->code, NULL);
-    result = pcre2_match(pattern->code, (PCRE2_SPTR)text, strlen(text), (size_t)from, PCRE2_NO_UTF_CHECK, data, NULL);
-    for (int i = 0; result > 0 && i < pattern->translation.groups; i++) {
+    *match = (zk_pattern_match_t){0};
+    for (int i = 0; result > 0 && i < groups; i++) {
         const PCRE2_SIZE *range = pcre2_get_ovector_pointer(data);
         char name[16];
 
         apr_snprintf(name, sizeof(name), "g%d", i);
-        range += i > 0 ? 2 * pcre2_substring_number_from_name(pattern->code, (PCRE2_SPTR)name) : 0;
+        range += i > 0 ? 2 * pcre2_substring_number_from_name(code, (PCRE2_SPTR)name) : 0;
         match->start[i] = range[0] == PCRE2_UNSET ? -1 : (int)range[0];
         match->end[i] = range[0] == PCRE2_UNSET ? -1 : (int)range[1];
     }
     pcre2_match_data_free(data);
     return result > 0 ? APR_SUCCESS : result == PCRE2_ERROR_NOMATCH ? ZK_E_NOT_FOUND : ZK_E_TOO_LARGE;
+}
+
+apr_status_t zk_pattern_find(const zk_pattern_t *pattern, const char *text, int from, zk_pattern_match_t *match)
+{
+    int groups = pattern->translation.groups;
+    zk_pattern_match_t other;
+    apr_status_t rv;
+
+    /* PCRE2's own check of UTF-8 would hide the start of TEXT from a lookbehind. */
+    if (!zk_utf8_is_valid(text, strlen(text)) || has_ambiguous_character(pattern, text))
+        return ZK_E_UNSUPPORTED;
+    rv = find(pattern->code, groups, text, from, match);
+    if (pattern->code_of_java_25 != NULL &&
+        (find(pattern->code_of_java_25, groups, text, from, &other) != rv || memcmp(match, &other, sizeof(other)) != 0))
+        return ZK_E_UNSUPPORTED;
+    return rv;
 }
 
 int zk_pattern_groups(const zk_pattern_t *pattern)

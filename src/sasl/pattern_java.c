@@ -10,6 +10,7 @@
 #include <apr_lib.h>
 #include <apr_strings.h>
 
+#define BOUNDARY "(?<=(?&word))(?!(?&word))|(?<!(?&word))(?=(?&word))"
 #define DIGITS "0123456789"
 #define FORMAT(parser, ...) apr_psprintf((parser)->pool, __VA_ARGS__)
 
@@ -274,7 +275,7 @@ static const char *translate_atom(java_parser_t *parser)
         return "(?:\\z)";
     if (take(parser, "\\b") || take(parser, "\\B")) {
         parser->result->has_word_boundary = true;
-        return FORMAT(parser, "(?:\\%c)", at[1]);
+        return at[1] == 'b' ? "(?=" BOUNDARY ")" : "(?!" BOUNDARY ")";
     }
     if (at[0] == '\\' && at[1] >= '1' && at[1] <= '9' && !apr_isdigit(at[2])) {
         parser->at += 2;

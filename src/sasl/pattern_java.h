@@ -12,7 +12,7 @@ typedef struct zk_pattern_translation {
     const char *names[ZK_PATTERN_GROUPS_MAX];
     uint32_t unreliable; /* a bit for each group that may capture another text in Java */
     bool ignores_case;   /* in any part */
-    bool has_word_boundary;
+    bool has_word_boundary; /* the text then refers to a group named word, which the caller defines */
 } zk_pattern_translation_t;
 
 /* Returns NULL, or the reason why EXPRESSION is rejected.  PCRE2 finds the remaining mistakes. */

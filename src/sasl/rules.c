@@ -281,7 +281,7 @@ apr_status_t zk_sasl_rules_apply(const zk_sasl_rules_t *rules, const char **iden
     if (rv == ZK_E_UNSUPPORTED)
         return zk_note(note, ZK_E_NOT_FOUND,
                        "the auth_to_local rule %s cannot be applied: the principal is not UTF-8, has a line end, "
-                       "U+017F or U+212A, or is not ASCII although the rule has a word boundary",
+                       "U+017F or U+212A, or has word boundaries that depend on the version of Java",
                        rule->text);
     if (rv != APR_SUCCESS)
         return zk_note(

@@ -46,23 +46,26 @@ def make_cases(chance, count):
             yield '%s\t%s@R' % (rule, ''.join(chance.choices('aaaabbbAB-&1öÖ', k=chance.randint(1, 7))))
 
 
-def depends_on_the_jvm(case):
-    """Java 17 and 25 find different word boundaries beside letters that are not ASCII, so Paddock must give no name."""
+def is_right(case, ours, *theirs):
+    """Paddock must give no name if the JVMs disagree. It compares their matches, which can differ although the names do not."""
     rule, principal = case.split('\t')
-    return r'\b' in rule.lower() and not principal.isascii()
+    if len(set(theirs)) > 1:
+        return ours == 'none'
+    return ours == theirs[0] or (ours == 'none' and r'\b' in rule.lower() and not principal.isascii())
 
 
+@pytest.mark.needs(*programs.JVMS)
 @pytest.mark.parametrize('count', [10000, pytest.param(300000, marks=pytest.mark.long)])
 def test_a_rule_is_rejected_or_gives_the_name_that_zookeeper_gives(build, java, count):
     if not os.path.exists(build.program('name_rules')):
         pytest.skip('the build has no Kerberos')
     command = programs.compile_java(Path(__file__).with_name('NameRules.java'), lint='all,-path,-classfile',
-                                    classpath=releases.classpath(releases.REFERENCE))
+                                    classpath=releases.classpath(releases.REFERENCE), release=17)
     cases = list(make_cases(random.Random(count), count))
-    ours, theirs = (run(*words, input='\n'.join(cases) + '\n').stdout.splitlines()
-                    for words in ([build.program('name_rules')], command))
-    assert len(ours) == len(theirs) == len(cases)
+    names = [run(*words, input='\n'.join(cases) + '\n').stdout.splitlines()
+             for words in ([build.program('name_rules')], *([jvm, *command[1:]] for jvm in programs.JVMS))]
     # ZooKeeper gives no name at all where it cannot compile the rule.
-    compared = [row for row in zip(cases, ours, theirs) if not row[1].startswith('rejected') and row[2] != 'none']
+    compared = [row for row in zip(cases, *names, strict=True) if not row[1].startswith('rejected') and set(row[2:]) != {'none'}]
     assert len(compared) > len(cases) / 2
-    assert [row for row in compared if row[1] != ('none' if depends_on_the_jvm(row[0]) else row[2])][:10] == []
+    assert [row for row in compared if not is_right(*row)][:10] == []
+    assert sum(row[1] == 'none' != row[2] == row[3] for row in compared) < len(compared) / 200

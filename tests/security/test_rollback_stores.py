@@ -16,9 +16,9 @@ from harness import certificates, programs, releases
 from harness.certificates import PASSWORD
 from harness.ensemble import Ensemble
 from harness.processes import run, spawn
+from harness.programs import JVMS
 from harness.waiting import PATIENCE, wait_for
 
-JVMS = ('java', '/usr/lib/jvm/default-java/bin/java')  # the latest, and Debian's
 pytestmark = [pytest.mark.apart('the test chooses the stores'), pytest.mark.needs(*JVMS)]
 
 PREFIXES = ('ssl.', 'ssl.quorum.')

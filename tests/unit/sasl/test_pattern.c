@@ -48,6 +48,7 @@ static void matches_are_those_of_java(void)
         {"(?<=^|a{1,2}-?)(b)", "cb a-b", "[b][b]"},
         {"(?<!a-?)b.", "a-b1 ab2 b3", "[b3]"},
         {"(?i)\xc3\xb6", "\xc3\x96", ""},
+        {"\\bj.r\\b", "j\xc3\xb6r", "[j\xc3\xb6r]"},
         {"[[:digit:]]+", "d12", "[12]"}, /* POSIX's form, which Java does not have */
     };
 
