@@ -38,7 +38,7 @@ class Firefox(Browser):
         for argument in ('-headless', '-width=1280', '-height=860'):
             options.add_argument(argument)
         options.set_preference('browser.dom.window.dump.enabled', True)
-        service = Service(driver, log_path=home + '/log', env=environment(TZ=zone, HOME=home))
+        service = Service(driver, log_output=home + '/log', env=environment(TZ=zone, HOME=home))
         super().__init__(webdriver.Firefox(service=service, options=options))
         self.log = cleanup.enter(open(home + '/log', errors='replace'))
         with zipfile.ZipFile(home + '/instruments.xpi', 'w') as extension:

@@ -1,5 +1,6 @@
 module paddock/tests/porcupine
 
-go 1.27.0
+// The default tests also run with the Go of Debian 12.
+go 1.19
 
 require github.com/anishathalye/porcupine v1.3.1

@@ -60,6 +60,7 @@ static void a_client_without_a_certificate_is_refused_if_one_is_needed(void)
     client.protocol = "TLSv1.2";
     CU_ASSERT_FALSE(test_connect(&client, &server));
     CU_ASSERT_TRUE(is_in(test_server_failure(), "showed no certificate"));
+    CU_ASSERT_TRUE(is_in(test_client_failure(), "the server wants a certificate"));
 }
 
 static bool step_until_server_refuses(int64_t deadline)
