@@ -55,8 +55,8 @@ class Deployment:
     OPENS are packages of java.base. CFG changes the settings of the servers. If OURS is None, the test provides the
     network and the servers, and sets `hosts`."""
 
-    def __init__(self, ours, name, opens=(), cfg=None):
-        self.name, self.home = name, Path(cleanup.folder())
+    def __init__(self, ours, name, opens=(), cfg=None, jvm='java'):
+        self.name, self.home, self.jvm = name, Path(cleanup.folder()), jvm
         self.processes, self.effects, self.session_count = {}, [], 0
         self.java_options = ['--add-opens=java.base/%s=ALL-UNNAMED' % package for package in opens]
         jars = fetching.from_maven(HERE / name / 'pom.xml')
@@ -64,7 +64,7 @@ class Deployment:
         self.set_hosts('')
         for file, settings in LOGGING.items():
             self.write_properties('conf/' + file, settings)
-        run('javac', *('-J' + option for option in JAVA_FOR_SHORT_RUNS), '-proc:none', '-d', self.home / 'conf',
+        run('javac', *('-J' + option for option in JAVA_FOR_SHORT_RUNS), '-proc:none', '--release', 17, '-d', self.home / 'conf',
             HERE / 'Driver.java', *(HERE / name).glob('*.java'), env=self.environment, seconds=COMPILER_SECONDS)
         self.ensemble = None
         if ours is None:
@@ -114,7 +114,7 @@ class Deployment:
 
     def java(self, name, *arguments, **popen):
         """Spawns a JVM that keeps its files below `home` and resolves hostnames without DNS."""
-        self.spawn(name, 'java', '-Xmx768m', *JAVA_FOR_SHORT_RUNS, '-XX:-UsePerfData', '-Djava.net.preferIPv4Stack=true',
+        self.spawn(name, self.jvm, '-Xmx768m', *JAVA_FOR_SHORT_RUNS, '-XX:-UsePerfData', '-Djava.net.preferIPv4Stack=true',
                    '-Djdk.net.hosts.file=hosts', '-Duser.home=%s/%s' % (self.home, name), '-Djava.io.tmpdir=%s' % self.home,
                    *self.java_options, *arguments, env=self.environment, **popen)
 

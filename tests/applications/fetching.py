@@ -94,14 +94,14 @@ def from_maven(pom):
     return (_once(_name_for(pom), fill) / 'classpath').read_text().strip()
 
 
-def from_pypi(requirements):
-    """A directory for PYTHONPATH with exactly the packages in the file REQUIREMENTS."""
+def from_pypi(requirements, python=sys.executable):
+    """A directory for the PYTHONPATH of PYTHON with exactly the packages in the file REQUIREMENTS."""
     def fill(folder):
         need('module:pip')
-        _download(requirements.parent.name, sys.executable, '-m', 'pip', 'install', '--quiet', '--no-deps', '--target', folder / 'root',
-                  '--requirement', requirements)
+        _download(requirements.parent.name, sys.executable, '-m', 'pip', '--python', python, 'install', '--quiet', '--no-deps',
+                  '--target', folder / 'root', '--requirement', requirements)
 
-    return _once('%s-%s' % (_name_for(requirements), sys.implementation.cache_tag), fill) / 'root'
+    return _once('%s-%s' % (_name_for(requirements), run(python, '--version').stdout.split()[1]), fill) / 'root'
 
 
 def from_npm_lock(lock):

@@ -1,6 +1,7 @@
 """Tests that HBase keeps its rows while the ensemble is disrupted, and that its master fails over afterwards."""
 
 from applications.deployment import LONG_MARKS, Deployment
+from harness.programs import DEBIAN_JVM
 
 pytestmark = LONG_MARKS
 OPENS = ('java.lang', 'java.lang.reflect', 'java.io', 'java.nio', 'java.util', 'sun.nio.ch', 'jdk.internal.misc')
@@ -37,7 +38,7 @@ def test_two_masters_and_two_region_servers(ours):
     def first_to_log(names, text):
         return hbase.until(lambda: next((name for name in names if text in hbase.log(name)), None), repr(text))
 
-    hbase = Deployment(ours, 'hbase', OPENS).start()
+    hbase = Deployment(ours, 'hbase', OPENS, jvm=DEBIAN_JVM).start()  # its Hadoop libraries do not start on Java 25
     start(hbase)
     active = first_to_log(MASTERS, ACTIVE)
     backup, = MASTERS.keys() - {active}

@@ -42,7 +42,8 @@ def start_member(patroni, n):
     # PostgreSQL detaches from Patroni. In a PID namespace both are killed together, as when their machine fails.
     patroni.spawn(name, 'unshare', '--pid', '--ipc', '--mount-proc', '--kill-child',
                   'setpriv', '--reuid', user.pw_uid, '--regid', user.pw_gid, '--clear-groups', '--pdeathsig', 'keep',
-                  sys.executable, '-m', 'patroni', config,
+                  Path(sys.executable).resolve(),  # the virtual environment may be private
+                  '-c', 'from patroni.__main__ import main; main()', config,  # with -m, its child process does not start
                   env={'PATH': os.defpath, 'HOME': home, 'PYTHONPATH': patroni.home / 'packages'})
 
 

@@ -22,10 +22,10 @@ ZK_SHELL_FAILURES = {
 }
 
 
-def run_suite(name, files, home, **variables):
+def run_suite(name, files, home, python=sys.executable, **variables):
     """Returns the number of tests that passed, and the names of those that failed."""
-    packages = fetching.from_pypi(HERE / name / 'requirements.txt')
-    output = run(sys.executable, '-c', PYTEST, '-c', os.devnull, '--rootdir', packages, '-p', 'no:cacheprovider', '-q', '-rA',
+    packages = fetching.from_pypi(HERE / name / 'requirements.txt', python)
+    output = run(python, '-c', PYTEST, '-c', os.devnull, '--rootdir', packages, '-p', 'no:cacheprovider', '-q', '-rA',
                  '--tb=short', '--show-capture=no', '--disable-warnings', '--timeout=180', *(packages / file for file in files),
                  env=environment(PYTHONPATH=packages, TMPDIR=home, HOME=home, **variables), cwd=home, code=None, seconds=900).stdout
     print(output)
@@ -40,7 +40,8 @@ def test_the_suite_of_tooz(kind, own_network, folder):
 
 @pytest.mark.needs('setpriv')
 def test_the_suite_of_zk_shell(ours, own_network, folder):
-    """It starts its servers with kazoo's harness."""
-    result = run_suite('zk-shell', ['zk_shell/tests'], folder, PATH=f'{HERE}/kazoo-suite:{os.environ["PATH"]}', ZKSERVER=ours,
+    """It starts its servers with kazoo's harness. It runs on Debian's Python, because it imports modules that 3.15 does not have."""
+    result = run_suite('zk-shell', ['zk_shell/tests'], folder, '/usr/bin/python3',
+                       PATH=f'{HERE}/kazoo-suite:{os.environ["PATH"]}', ZKSERVER=ours,
                        ZKSERVER_LOG=folder + '/servers.log', ZOOKEEPER_CLASSPATH='unused', ZOOKEEPER_VERSION='3.9.5', **PATIENT_LEADER)
     assert result == (124, set(ZK_SHELL_FAILURES))
