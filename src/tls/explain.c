@@ -142,7 +142,8 @@ static void explain_reason(zk_tls_side_t *side, int number, const char *reason)
         explain_refused(side, reason);
         break;
     case SSL_R_SSLV3_ALERT_HANDSHAKE_FAILURE:
-        /* A server that has sent its certificate has found a cipher.  In TLS 1.2, it also sends this alert if ours is missing. */
+        /* A server that has sent its certificate has found a cipher.  In TLS 1.2, it also sends this alert if our
+         * certificate is missing. */
         if (!side->is_accepted && SSL_get0_peer_certificate(side->ssl) != NULL)
             explain_refused(side, reason);
         else
