@@ -16,7 +16,7 @@ from machine.node import Node
 from manual.pages import Page, sections_of
 
 pytestmark = [pytest.mark.machine, pytest.mark.long, pytest.mark.root]
-PREVIOUS = 'b7125968'
+PREVIOUS = 'c615a96a'
 NAMESPACE, SET, REPOSITORY = 'coordination', 'zk-paddock', 'registry.example.org/paddock'
 CORE = '/api/v1/namespaces/' + NAMESPACE
 TLS = ' --set tls.secret=zk-tls'

@@ -3,7 +3,7 @@
 from pathlib import Path
 
 FOLDER = Path(__file__).parent
-RELEASE = 'b7125968'
+RELEASE = 'c615a96a'
 
 
 def table(name: str) -> Path:

@@ -186,7 +186,7 @@ def test_a_package_with_two_installations_repairs_and_removes_only_the_one_that_
 @pytest.mark.parametrize('old_way, new_way', list(itertools.product((SETUP, PACKAGE), repeat=2)))
 def test_an_installation_of_the_last_release_is_upgraded_and_removed(setups, installers, released, folder, old_way,
                                                                      new_way):
-    setups.use(released('b7125968'))
+    setups.use(released('c615a96a'))
     old = Installation(setups, folder, 1, old_way, True).install()
     setups.use(installers)
     other = Installation(setups, folder, 2, SETUP, False).install()
