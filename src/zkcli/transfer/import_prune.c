@@ -1,0 +1,149 @@
+/* import_prune.c -- collects the facts about the znodes that the input of an import lacks, and deletes them. */
+#include <apr_strings.h>
+
+#include "client/path.h"
+#include "tree/path.h"
+#include "wire/acl.h"
+#include "wire/code.h"
+#include "wire/opcode.h"
+#include "zkcli/transfer/import_state.h"
+#include "zkcli/znodes/delete_walk.h"
+
+#define SYSTEM_PATH "/zookeeper"
+
+typedef struct pruning {
+    zk_import_t *import;
+    zk_map_str_t rejections;   /* by path; one counts only at the deletion, because an ephemeral may save the znode */
+    const char *child;         /* of the target, which is being visited; NULL if the input has it */
+    const char *first_emptied; /* such a child, at or below which something is deleted */
+    bool has_common_child;     /* the input has one of the children of the target */
+} pruning_t;
+
+/* ---- moved values ---- */
+
+static uint64_t hash_of_value(const zk_import_t *import, zk_str_t data)
+{
+    return zk_hash_bytes(data.data, zk_str_size(data), import->pass.parents.seed);
+}
+
+void zk_import_note_new_value(zk_import_t *import, zk_str_t data, zk_acl_vector_t *acl)
+{
+    const zk_import_options_t *options = import->options;
+    bool is_checked = options->origin == ZK_IMPORT_FROM_DIRECTORY && options->pruning != ZK_IMPORT_NO_PRUNE &&
+                      import->pass.phase == ZK_IMPORT_PLANNING;
+    const zk_acl_vector_t *earlier;
+    uint64_t hash;
+
+    if (!is_checked || data.length <= 0)
+        return;
+    hash = hash_of_value(import, data);
+    earlier = zk_map64_get(&import->pass.new_values, hash);
+    if (earlier == NULL || zk_acl_denies(earlier, acl, ZK_PERM_READ))
+        zk_map64_set(&import->pass.new_values, hash, acl);
+}
+
+/* ---- the walk ---- */
+
+static zk_import_surplus_t collect_facts(const zk_import_t *import, const zk_cli_znode_t *znode)
+{
+    return (zk_import_surplus_t){.is_ephemeral = znode->stat.ephemeral_owner != 0,
+                                 .acl = znode->acl,
+                                 .parent_acl = znode->parent_acl,
+                                 .moved_to =
+                                     zk_map64_get(&import->pass.new_values, hash_of_value(import, znode->data))};
+}
+
+static bool stays(zk_shell_t *shell, const zk_cli_znode_t *znode, void *baton)
+{
+    pruning_t *pruning = baton;
+    bool is_in_input = zk_import_parents_get(&pruning->import->pass.parents, znode->path) != NULL;
+    zk_import_surplus_t surplus;
+    zk_import_decision_t decision;
+
+    if (znode->depth == 1) {
+        pruning->child = is_in_input ? NULL : apr_pstrdup(shell->scratch, znode->path.data);
+        pruning->has_common_child |= is_in_input;
+    }
+    if (is_in_input)
+        return true;
+    surplus = collect_facts(pruning->import, znode);
+    decision = zk_import_decide_surplus(pruning->import->options, &surplus);
+    if (decision.action == ZK_IMPORT_REJECT)
+        zk_map_str_set(&pruning->rejections, znode->path, (void *)(uintptr_t)decision.rejection);
+    return decision.action == ZK_IMPORT_KEEP;
+}
+
+static zk_import_rejection_t rejection_of(const pruning_t *pruning, zk_str_t path)
+{
+    return (zk_import_rejection_t)(uintptr_t)zk_map_str_get(&pruning->rejections, path);
+}
+
+/* Name the topmost rejected znode at or above PATH, because one mv or deleteall of that znode settles all of them. */
+static void reject_topmost(const pruning_t *pruning, zk_str_t path)
+{
+    zk_str_t topmost = path;
+
+    for (zk_str_t at = path; at.length > 1; at = zk_path_above(at))
+        if (rejection_of(pruning, at) != ZK_IMPORT_ACCEPTED)
+            topmost = at;
+    zk_import_explain(pruning->import, 0, rejection_of(pruning, topmost), topmost, ZK_STR_NULL);
+}
+
+static bool delete_znode(void *baton, zk_batch_change_t *deletion)
+{
+    pruning_t *pruning = baton;
+
+    if (pruning->first_emptied == NULL)
+        pruning->first_emptied = pruning->child;
+    if (rejection_of(pruning, deletion->path) == ZK_IMPORT_ACCEPTED)
+        zk_import_write(pruning->import, &(zk_import_change_t){.write = *deletion});
+    else
+        reject_topmost(pruning, deletion->path);
+    return zk_import_goes_on(pruning->import);
+}
+
+/* Only the first pass checks this, because the second one has already created the children of the input. */
+static void check_emptied_child(const pruning_t *pruning, bool is_tree_root)
+{
+    zk_import_t *import = pruning->import;
+    zk_import_rejection_t rejection =
+        zk_import_check_pruned_child(import->options, is_tree_root, pruning->has_common_child);
+
+    if (import->pass.phase == ZK_IMPORT_PLANNING && pruning->first_emptied != NULL && rejection != ZK_IMPORT_ACCEPTED)
+        zk_import_explain(import, 0, rejection, zk_str(pruning->first_emptied), ZK_STR_NULL);
+}
+
+static void walk_target(zk_import_t *import, bool is_tree_root)
+{
+    zk_cli_walk_t options = {.needs_all = true,
+                             .wants_acl = import->options->origin == ZK_IMPORT_FROM_DIRECTORY,
+                             .wants_data = zk_map64_count(&import->pass.new_values) > 0,
+                             .depth_max = -1,
+                             .without = is_tree_root ? SYSTEM_PATH : NULL,
+                             .title = "import"};
+    const char *target = zk_import_target(import).data, *where = target;
+    pruning_t pruning = {.import = import};
+    int32_t code = zk_cli_walk_to_delete(import->shell, target, &options, stays, delete_znode, &pruning, &where);
+
+    if (code != ZK_CODE_OK)
+        zk_import_fail(import, 0, code, zk_str(where));
+    else if (import->shell->output.has_failed) /* that ends a walk */
+        zk_import_reject(import, 0, "the changes cannot be printed");
+    else
+        check_emptied_child(&pruning, is_tree_root);
+    zk_map_str_free(&pruning.rejections);
+}
+
+void zk_import_prune(zk_import_t *import)
+{
+    zk_str_t target = zk_import_target(import);
+    zk_str_t absolute = zk_client_path_absolute(import->chroot, target, import->pass.arena);
+    const zk_import_parent_t *state = zk_import_parents_get(&import->pass.parents, target);
+
+    if (state == NULL || state->presence != ZK_IMPORT_PRESENT) /* nothing is below a new target */
+        return;
+    if (zk_path_is_within(absolute, zk_str(SYSTEM_PATH)))
+        zk_import_reject(import, 0, "--prune does not delete below " SYSTEM_PATH);
+    else
+        walk_target(import, absolute.length == 1);
+}
