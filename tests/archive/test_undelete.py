@@ -8,7 +8,7 @@ import pytest
 from harness import certificates, wire as w
 from harness.client import Client
 from harness.data_files import logs, write_until
-from harness.processes import run
+from harness.processes import environment, run
 from harness.screen import Terminal
 from harness.server import Server
 from harness.trees import read_tree
@@ -61,6 +61,29 @@ def test_each_kind_of_deletion_is_undone_among_other_writes(build, server, undel
     assert 'Deleted: 6 znodes' in said and 'warning' not in said
     assert 'begin at 0' in said and 'restart every application' in said
     assert tree(server) == before
+
+
+def test_a_lower_request_limit_is_obeyed(build, ours):
+    server = Server(ours, props={'jute.maxbuffer': 262144}).start()
+    client, paths = Client(server), ['/app', *('/app/%d' % number for number in range(6))]
+    for path in paths:
+        client.create(path, bytes(100000))
+    before = tree(server)
+    delete(client, paths)
+    run(build.tool, 'undelete', '--yes', '/app', server.config_path,
+        env=environment(CLIENT_JVMFLAGS='-Djute.maxbuffer=262144'))
+    assert tree(server) == before
+
+
+def test_a_series_with_a_ttl_that_the_target_rejects_changes_nothing(ours, server, undelete):
+    target = Server(ours, {'extendedTypesEnabled': 'false'}).start()
+    client, paths = Client(server), ['/app', *('/app/%d' % number for number in range(12))]
+    for path in paths:
+        client.create(path, bytes(100000))
+    client.do(w.CREATE_TTL, w.create_ttl('/app/ttl'))
+    delete(client, [*paths, '/app/ttl'])
+    assert 'nothing was changed' in undelete(server, '--yes', '--into', target.address, code=1)
+    assert not Client(target).exists('/app')
 
 
 def test_writes_of_others_during_the_deletion_are_kept(server, undelete):

@@ -15,6 +15,7 @@ enum {
     CHUNK_BYTES = 64 * 1024,
     CHUNKS_MAX = 16,
     LINE_BYTES_MAX = 64 * 1024 * 1024, /* far more than a server accepts */
+    FIRST_CHECK_BYTES = 2 * 1024 * 1024, /* of a long line, which is checked again whenever it has doubled */
     SPOOL_BYTES_MAX = 8 * 1024 * 1024, /* in memory */
     STEP_MS = 100
 };
@@ -141,7 +142,7 @@ static void spill(zk_cli_lines_t *lines, size_t keep)
 
 bool zk_cli_lines_next(zk_cli_lines_t *lines, zk_str_t *line)
 {
-    size_t searched = 0;
+    size_t searched = 0, next_check = FIRST_CHECK_BYTES;
 
     lines->is_text = true;
     zk_buffer_consume(&lines->buffer, lines->taken);
@@ -154,6 +155,10 @@ bool zk_cli_lines_next(zk_cli_lines_t *lines, zk_str_t *line)
 
         if (plat_interrupt_seen() || lines->rv != APR_SUCCESS)
             return false;
+        if (end == NULL && size >= next_check) {
+            lines->has_ended |= zk_export_has_too_many_values(zk_str_n((const char *)bytes, size));
+            next_check *= 2;
+        }
         if (end != NULL || (lines->has_ended && size > 0)) {
             size_t length = end != NULL ? (size_t)(end - bytes) : size;
 

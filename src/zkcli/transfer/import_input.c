@@ -10,6 +10,10 @@
 #include "tree/path.h"
 #include "zkcli/transfer/import_state.h"
 
+#define EXPECTED_FORMAT \
+    "import reads a directory, or a file as export writes it: one JSON object for each line, such as " \
+    "{\"path\":\"/a\",\"data\":\"text\"}"
+
 /* ---- paths ---- */
 
 zk_str_t zk_import_target(const zk_import_t *import)
@@ -133,6 +137,8 @@ static void parse(zk_import_t *import, zk_export_line_t *line, zk_str_t text, zk
                                                 "garbled it: give `export` a file name, or save the file as UTF-8");
     else if (zk_export_read(line, text, arena, &note))
         take_line(import, line);
+    else if (import->pass.position == ZK_IMPORT_AT_START)
+        zk_import_reject(import, lines->number, "%s\nhint: " EXPECTED_FORMAT, note.text);
     else
         zk_import_reject(import, lines->number, "%s", note.text);
 }

@@ -142,6 +142,8 @@ void zk_import_prune(zk_import_t *import)
 
     if (state == NULL || state->presence != ZK_IMPORT_PRESENT) /* nothing is below a new target */
         return;
+    if (!zk_import_await(import)) /* a series must not delete the old name of a value that it could not create */
+        return;
     if (zk_path_is_within(absolute, zk_str(SYSTEM_PATH)))
         zk_import_reject(import, 0, "--prune does not delete below " SYSTEM_PATH);
     else

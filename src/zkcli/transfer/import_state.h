@@ -52,6 +52,9 @@ typedef struct zk_import_pass {
     apr_array_header_t *acl_changes;   /* of zk_batch_change_t; they come last, when they cannot deny another write */
     apr_array_header_t *first_creates; /* of zk_batch_change_t: the first create with each ACL */
     zk_map64_t created_acls;           /* the ACLs of those, by their address */
+    zk_batch_change_t first_ttl;       /* the first create with a TTL; all zeros if there is none */
+    zk_batch_change_t longest;         /* the change with the longest request; all zeros if all are short */
+    size_t longest_bytes;
 } zk_import_pass_t;
 
 typedef struct zk_import {
@@ -113,6 +116,12 @@ void zk_import_end_writes(zk_import_t *import);
 
 /* False after a failure, also of a request, and after Ctrl+C. */
 bool zk_import_goes_on(zk_import_t *import);
+
+/* Remember CHANGE if its value may be too long for the server.  zk_import_write does that too. */
+void zk_import_note_length(zk_import_t *import, const zk_batch_change_t *change);
+
+/* Wait for the responses to the requests in flight.  False after a failure. */
+bool zk_import_await(zk_import_t *import);
 
 /* Show CHANGE, or add it to the next request.  Its ACL must be one of the `parents` of the pass. */
 void zk_import_write(zk_import_t *import, const zk_import_change_t *change);
