@@ -109,6 +109,22 @@ def test_mistakes_are_rejected(cli, line):
     quiet(cli, line, code=USAGE)
 
 
+@pytest.mark.parametrize('entry', ['digest:eve:r', 'digest:eve:secret:r', 'digest:eve:x:r', 'ip:10.0.0:r', 'world:all:r', 'degist:eve:r'])
+def test_a_removal_that_can_match_nothing_changes_no_acl(cli, entry):
+    quiet(cli, f'create @ x {BOB}:cdrwa,{EVE}:r')
+    err = quiet(cli, f'setAcl -R --add ip:10.0.0.1:r --remove {entry} @', code=USAGE)[1]
+    assert 'can match nothing' in err and 'secret' not in err and versions(cli) == [0]
+
+
+def test_a_removal_says_which_entries_have_matched_nothing(cli):
+    quiet(cli, f'create @ x {BOB}:cdrwa')
+    quiet(cli, f'create @/a x {BOB}:cdrwa,{EVE}:r,digest:eve:in-clear:r')
+    assert quiet(cli, f'setAcl -R --remove {EVE}:cdrwa,digest:eve:in-clear:r,ip:10.0.0.1:r @')[1] == (
+        'no ACL matches the entry of --remove for ip:10.0.0.1, so it revokes nothing\n')
+    assert set(acls(cli).values()) == {BOB + ':cdrwa'}
+    assert 'for digest:eve, so it revokes nothing' in quiet(cli, f'setAcl -R --remove {EVE}:cdrwa @')[1]
+
+
 def test_a_concurrent_change_of_the_acl_is_kept(cli):
     quiet(cli, 'create @')
     server = interfere(cli, b'anyone', lambda: quiet(cli, f'setAcl --add {EVE}:r @'))

@@ -12,6 +12,7 @@ from cli.shell import environment, not_on_java
 from harness import wire as w
 from harness.client import Client
 from harness.processes import run, spawn
+from harness.relay import Relay
 from harness.server import Server, command_of
 from harness.waiting import wait_for
 
@@ -54,7 +55,7 @@ def test_the_file_is_private_and_is_removed(cli):
 def test_what_an_editor_adds_unasked_is_not_stored(cli, old, saved, stored):
     client = Client(cli.server)
     client.create(cli.root, old)
-    cli.run('edit', cli.root, env=editor(cli, f'file.write_bytes({saved!r})'))
+    cli.run('edit', cli.root, env=editor(cli, f'file.write_bytes({saved!r})', 'time.sleep(1.1)' * (stored is None)))
     assert cli.run('-q', 'get', cli.root)[0] == (stored if stored is not None else old or b'')
     assert cli.json('stat', '--json', cli.root)['stat']['version'] == (stored is not None)
     assert os.listdir(cli.path('tmp')) == []
@@ -87,14 +88,33 @@ def test_an_empty_file_cancels_the_edit(cli):
     assert cli.data(cli.root) == 'old' and os.listdir(cli.path('tmp')) == []
 
 
+@not_on_java
+def test_an_editor_that_returns_at_once_fails_and_keeps_the_file(cli):
+    cli.run('create', cli.root, 'old')
+    env = {**editor(cli), 'EDITOR': 'true'}
+    err = wait_for(lambda: cli.run('edit', cli.root, env=env, code=1)[1], 'a run that no stall slows', ignore=AssertionError)
+    assert 'returned at once' in err and kept_text(err) == b'old'
+
+
+@not_on_java
+def test_an_edit_sends_no_failing_write(cli):
+    cli.run('create', cli.root, 'old')
+    bad_versions = []
+
+    def watch(position, data):
+        bad_versions.append(data[16:20] == w.i32(w.BAD_VERSION))
+        return data
+
+    run(cli.program, '-server', Relay(cli.server.port, watch).address, 'edit', cli.root, env=editor(cli, 'file.write_text("new")'))
+    assert cli.data(cli.root) == 'new' and not any(bad_versions)
+
+
 def test_obstacles_are_found_before_the_editor_starts(cli):
     env = editor(cli, f'open({cli.path("started")!r}, "w")')
     cli.run('-q', 'edit', cli.root, env=env, code=10)
     cli.run('create', cli.root, 'x')
     assert "'no-such-editor'" in cli.run('edit', cli.root, env={**env, 'EDITOR': 'no-such-editor'}, code=1)[1]
     assert 'standard input' in cli.run('-q', input=f'edit {cli.root}\n', env=env, code=2)[1]
-    cli.run('create', cli.root + '/read-only', 'x', 'world:anyone:r')
-    cli.run('-q', 'edit', cli.root + '/read-only', env=env, code=14)
     cli.run('set', '-b', cli.root, 'AAEC')
     assert 'not UTF-8' in cli.run('edit', cli.root, env=env, code=1)[1]
     assert not os.path.exists(cli.path('started')) and os.listdir(cli.path('tmp')) == []

@@ -6,6 +6,7 @@
 #include <apr_strings.h>
 
 #include "auth/scheme.h"
+#include "base/plat.h"
 #include "client/path.h"
 #include "client/requests.h"
 #include "wire/acl.h"
@@ -15,7 +16,10 @@
 #include "zkcli/tools.h"
 #include "zkcli/znodes/walk.h"
 
-enum { ROUNDS_MAX = 20 };
+enum {
+    ROUNDS_MAX = 20,
+    HASH_CHARACTERS_MIN = 24 /* MD5, the shortest digest, in base64 */
+};
 
 /* With another digest algorithm, the caller's entries are not recognized, so a safe change may need --force. */
 static const zk_auth_config_t schemes = {
@@ -33,6 +37,7 @@ typedef struct acl_update {
     zk_acl_vector_t expanded; /* ADD with the caller's identities for `auth` */
     const char *like;         /* SCHEME:ID, or NULL */
     bool is_forced, has_found_like;
+    bool *has_found_removal; /* for each entry of REMOVE: does an ACL give its identity one of its permissions? */
     zk_identities_t *caller;
     zk_arena_t *arena;          /* for one znode */
     apr_array_header_t *writes; /* of acl_write_t */
@@ -101,6 +106,11 @@ static bool plan(zk_shell_t *shell, const zk_cli_znode_t *znode, void *baton)
 
     zk_arena_reset(update->arena);
     acl = apply(update, &znode->acl, &update->expanded);
+    for (int32_t i = 0; i < update->remove.count; i++) {
+        const zk_acl_t *removal = &update->remove.items[i];
+
+        update->has_found_removal[i] |= (permissions_of(&znode->acl, &removal->id) & removal->perms) != 0;
+    }
     if (znode->code != ZK_CODE_OK) {
         update->exit_code = zk_cli_finish(shell, znode->code, path);
     } else if (zk_acl_is_masked(&acl)) {
@@ -168,6 +178,44 @@ static void write_round(acl_update_t *update, const char *root, bool is_last)
     }
 }
 
+/* Could a client have the identity of ENTRY?  A server also stores a digest with a password in place of its hash. */
+static bool is_possible_identity(const acl_update_t *update, zk_acl_t entry)
+{
+    int32_t hash_length = entry.id.id.length - zk_auth_user_name(&entry.id).length - 1;
+    bool has_hash = hash_length >= HASH_CHARACTERS_MIN && hash_length % 4 == 0;
+    zk_acl_vector_t fixed;
+
+    if (zk_str_equal_c(entry.id.scheme, "digest") && !has_hash)
+        return false;
+    return zk_auth_fix_acl(&schemes, &fixed, &(zk_acl_vector_t){1, &entry}, update->caller, update->arena) ==
+           ZK_CODE_OK;
+}
+
+/* An operator who revokes access must not believe that it is gone.  So name each entry of --remove that has matched
+ * nothing, and reject one that is mistyped.  A message has no hash, because it may be a password. */
+static void check_removals(acl_update_t *update)
+{
+    zk_shell_t *shell = update->shell;
+
+    for (int32_t i = 0; i < update->remove.count; i++) {
+        const zk_id_t *id = &update->remove.items[i].id;
+        zk_str_t user = zk_auth_user_name(id);
+        const char *name = apr_psprintf(shell->scratch, "%.*s:%.*s", (int)id->scheme.length, id->scheme.data,
+                                        (int)user.length, user.data);
+
+        if (update->has_found_removal[i])
+            continue;
+        if (is_possible_identity(update, update->remove.items[i]))
+            zk_buffer_printf(&shell->err, "no ACL matches the entry of --remove for %s, so it revokes nothing\n", name);
+        else
+            update->exit_code = zk_cli_refuse(
+                shell, apr_psprintf(shell->scratch,
+                                    "the entry of --remove for %s can match nothing; copy it from getAcl, "
+                                    "as in digest:USER:HASH:cdrwa",
+                                    name));
+    }
+}
+
 /* whoami omits the hashes of passwords, so they are computed from the session's credentials. */
 static zk_identities_t *identify_caller(zk_shell_t *shell, bool asks_server)
 {
@@ -223,6 +271,7 @@ int zk_cli_update_acl(zk_shell_t *shell, const zk_arguments_t *arguments)
     if (!zk_cli_path_is_valid(shell, path, false))
         return ZK_CLI_FAILED;
     update.arena = zk_arena_create();
+    update.has_found_removal = apr_pcalloc(shell->scratch, (size_t)update.remove.count * sizeof(bool));
     update.caller = identify_caller(shell, update.remove.count > 0 || permissions_of(&update.add, &auth) != 0);
     if (zk_auth_fix_acl(&schemes, &update.expanded, &update.add, update.caller, shell->arena) != ZK_CODE_OK)
         update.expanded = update.add; /* the server decides */
@@ -233,6 +282,8 @@ int zk_cli_update_acl(zk_shell_t *shell, const zk_arguments_t *arguments)
         read_and_plan(&update, path, false);
     if (code == ZK_CODE_OK && update.exit_code == ZK_CLI_OK && update.like != NULL && !update.has_found_like)
         update.exit_code = zk_cli_complain(shell, "no ACL has the identity of --like");
+    if (code == ZK_CODE_OK && update.exit_code == ZK_CLI_OK && !plat_interrupt_seen())
+        check_removals(&update);
     if (zk_cli_finish(shell, code, where) != ZK_CLI_OK || update.exit_code != ZK_CLI_OK || shell->output.has_failed)
         update.exit_code = zk_cli_complain(shell, "no ACL was changed");
     else

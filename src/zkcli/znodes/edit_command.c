@@ -1,6 +1,6 @@
 /* edit_command.c -- lets the user edit the data of a znode in a text editor.
  *
- * The file is removed only if its text is in the znode, is unchanged, or is empty. */
+ * The file is removed only if its text is in the znode, or if the user has left it unchanged or empty. */
 #include <string.h>
 #include <apr_strings.h>
 #include <apr_thread_proc.h>
@@ -16,7 +16,11 @@
 #include "zkcli/commands.h"
 #include "zkcli/tools.h"
 
-enum { STEP_MS = 50, ATTEMPTS_MAX = 3 };
+enum {
+    STEP_MS = 50,
+    ATTEMPTS_MAX = 3,
+    LOOK_MS_MIN = 1000 /* an editor that exits sooner has probably passed the file to a window that is already open */
+};
 
 static bool is_text(const char *bytes, size_t size)
 {
@@ -111,7 +115,9 @@ static int32_t write_if_unchanged(zk_shell_t *shell, zk_str_t path, zk_str_t tex
 static int edit_file(zk_shell_t *shell, const char *path, const char *old, const zk_stat_t *stat, const char *file)
 {
     zk_note_t note;
+    int64_t started_ms = plat_monotonic_ms();
     bool has_succeeded = run_editor(shell, editor_command(file, shell->scratch), &note);
+    bool has_returned_at_once = has_succeeded && plat_monotonic_ms() - started_ms < LOOK_MS_MIN;
     int exit_code = has_succeeded ? ZK_CLI_OK : zk_cli_complain(shell, note.text);
     zk_str_t text;
     char *bytes;
@@ -122,6 +128,12 @@ static int edit_file(zk_shell_t *shell, const char *path, const char *old, const
     text = zk_str_n(bytes, size);
     if (!restore_format(&text, old, shell->scratch)) {
         exit_code = zk_cli_complain(shell, "the file is not UTF-8 text, so nothing was written");
+    } else if (zk_str_equal_c(text, old) && has_returned_at_once) {
+        exit_code =
+            zk_cli_complain(shell, "the editor has returned at once with the text unchanged, so nothing was written");
+        zk_cli_hint(shell,
+                    "if it is still open, save the file and store it with set --file; VISUAL selects an editor that "
+                    "waits, such as 'code -w'");
     } else if (zk_str_equal_c(text, old)) {
         zk_cli_complain(shell, "the text is unchanged, so nothing was written");
         (void)apr_file_remove(file, shell->scratch);
@@ -153,12 +165,10 @@ int zk_cli_run_edit(zk_shell_t *shell, const zk_arguments_t *arguments)
     if (shell->options.command.count == 0 && shell->edit == NULL) /* a thread reads ahead in standard input */
         return zk_cli_refuse(shell, "the editor needs standard input, which holds the commands: run 'zkcli edit PATH'");
     code = zk_client_get_data(shell->client, zk_str(path), false, &data, &stat, shell->arena);
-    if (code == ZK_CODE_OK && !is_text(data.data, zk_str_size(data)))
-        return zk_cli_complain(shell, "the data is not UTF-8 text; use 'zkcli -q get' and 'set --file'");
-    if (code == ZK_CODE_OK) /* a server checks the permission before the version, which is wrong on purpose */
-        code = zk_client_set_data(shell->client, zk_str(path), data, stat.version == -2 ? -3 : -2, NULL, shell->arena);
-    if (code != ZK_CODE_BAD_VERSION)
+    if (code != ZK_CODE_OK)
         return zk_cli_finish(shell, code, path);
+    if (!is_text(data.data, zk_str_size(data)))
+        return zk_cli_complain(shell, "the data is not UTF-8 text; use 'zkcli -q get' and 'set --file'");
     (void)apr_temp_dir_get(&directory, shell->scratch);
     plat_random_bytes(&random, sizeof(random));
     file = apr_psprintf(shell->scratch, "%s/zkcli-%016" APR_UINT64_T_HEX_FMT ".txt", directory, random);
