@@ -375,3 +375,8 @@ bool zk_quota_sets_hard_limit(zk_str_t path, zk_str_t data)
     return target_of(path, LIMITS_NAME, &target) && zk_quota_parse(&track, data) &&
            (track.count_hard > -1 || track.bytes_hard > -1);
 }
+
+bool zk_quota_is_usage(zk_str_t path)
+{
+    return zk_path_is_within(path, zk_str(QUOTA_ROOT)) && zk_str_equal_c(zk_path_name(path), STATS_NAME);
+}

@@ -2,6 +2,7 @@
 
 import pytest
 
+from cli.shell import not_on_java
 from cli.trees import read_tree, values_of
 from harness import wire as w
 from harness.client import Client
@@ -49,7 +50,8 @@ def test_only_a_copy_can_go_into_its_source(cli, client):
 def test_ephemerals_are_left_out_of_a_copy_and_reject_a_move(cli, client):
     client.create(cli.root + '/from/live', flags=w.EPHEMERAL)
     assert 'is ephemeral' in cli.run('mv', cli.root + '/from', cli.root + '/to', code=1)[1]
-    assert '1 ephemeral left out' in cli.run('cp', cli.root + '/from', cli.root + '/to')[1]
+    err = cli.run('cp', cli.root + '/from', cli.root + '/to')[1]
+    assert '1 ephemeral left out' in err and 'import' not in err
     assert client.children(cli.root + '/to') == ['a']
 
 
@@ -77,3 +79,27 @@ def test_a_concurrent_write_rejects_a_move(cli, client, write):
     done = run(cli.program, '-server', Relay(cli.server.port, write_after_the_read).address, 'mv', cli.root + '/from',
                cli.root + '/to', code=1)
     assert 'nothing was changed' in done.stderr and client.children(cli.root) == ['from']
+
+
+@not_on_java
+@pytest.mark.parametrize('command', ['cp', 'mv'])
+def test_containers_and_ttls_keep_their_kind(cli, client, command):
+    client.do(w.CREATE_TTL, w.create_ttl(cli.root + '/from/ttl', ttl=600000))
+    client.do(w.CREATE_CONTAINER, w.create(cli.root + '/from/container', flags=w.CONTAINER))
+    cli.run(command, cli.root + '/from', cli.root + '/to')
+    cli.run('export', cli.root + '/to', cli.path('export'))
+    assert [(line['kind'], line.get('ttlMs')) for line in cli.read('export')[2:-1]] == [
+        ('persistent', None), ('container', None), ('ttl', 600000)]
+
+
+def test_a_subtree_with_a_quota_is_not_moved(cli, client):
+    cli.run('setquota', '-n', 5, cli.root + '/from/a')
+    assert 'delquota' in cli.run('mv', cli.root + '/from', cli.root + '/to', code=1)[1]
+    assert client.children(cli.root) == ['from']
+    cli.run('delquota', cli.root + '/from/a')
+    cli.run('mv', cli.root + '/from', cli.root + '/to')
+
+
+@not_on_java
+def test_a_recursive_option_is_explained(cli):
+    assert 'always copies the whole subtree' in cli.run('cp', '-r', '/a', '/b', code=1)[1]

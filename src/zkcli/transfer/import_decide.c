@@ -130,6 +130,8 @@ static bool needs_update(const zk_import_options_t *options, const zk_import_fac
     bool lacks_value_file = options->origin == ZK_IMPORT_FROM_DIRECTORY && zk_str_is_null(facts->data);
     bool may_erase = facts->has_marker && options->pruning != ZK_IMPORT_NO_PRUNE;
 
+    if (facts->is_quota_usage) /* the server counts it, and would go on from a wrong number */
+        return false;
     return facts->has_other_data && (!lacks_value_file || may_erase);
 }
 
@@ -191,14 +193,37 @@ static bool would_lose_protection(const zk_import_options_t *options, const zk_i
     return zk_acl_denies(&surplus->acl, &surplus->parent_acl, ZK_PERM_ALL) && !default_protects;
 }
 
+static bool has_auth_entry(const zk_acl_vector_t *acl)
+{
+    for (int32_t i = 0; i < acl->count; i++)
+        if (zk_str_equal_c(acl->items[i].id.scheme, "auth"))
+            return true;
+    return false;
+}
+
+/* Under a new name, the znode would lack what its ACL adds to that of its parent, such as the entry of an application.
+ * Only the server knows what an entry of the scheme auth allows. */
+static bool would_lose_permissions(const zk_import_options_t *options, const zk_import_surplus_t *surplus)
+{
+    const zk_acl_vector_t *default_acl = &options->default_acl;
+    bool default_allows = default_acl->count > 0 &&
+                          (has_auth_entry(default_acl) || !zk_acl_denies(default_acl, &surplus->acl, ZK_PERM_ALL));
+
+    return zk_acl_denies(&surplus->parent_acl, &surplus->acl, ZK_PERM_ALL) && !default_allows;
+}
+
 zk_import_decision_t zk_import_decide_surplus(const zk_import_options_t *options, const zk_import_surplus_t *surplus)
 {
     bool checks_acls = options->origin == ZK_IMPORT_FROM_DIRECTORY && !options->accepts_acls; /* a file has the ACLs */
 
     if (surplus->is_ephemeral) /* it belongs to a running client */
         return (zk_import_decision_t){.action = ZK_IMPORT_KEEP};
+    if (surplus->has_ignored_file)
+        return reject(ZK_IMPORT_HAS_IGNORED_FILE);
     if (checks_acls && would_lose_protection(options, surplus))
         return reject(ZK_IMPORT_PRUNE_LOSES_PROTECTION);
+    if (checks_acls && surplus->may_be_renamed && would_lose_permissions(options, surplus))
+        return reject(ZK_IMPORT_RENAME_LOSES_PERMISSIONS);
     /* Its file has left a private directory, which stays. */
     if (checks_acls && surplus->moved_to != NULL && adds_a_reader(surplus->moved_to, &surplus->acl))
         return reject(ZK_IMPORT_MOVES_TO_MORE_READERS);

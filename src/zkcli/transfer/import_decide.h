@@ -37,7 +37,9 @@ typedef enum zk_import_rejection {
     ZK_IMPORT_UPDATE_PUBLISHES_VALUE,
     ZK_IMPORT_IS_EPHEMERAL,
     /* One that the input lacks. */
+    ZK_IMPORT_HAS_IGNORED_FILE,
     ZK_IMPORT_PRUNE_LOSES_PROTECTION,
+    ZK_IMPORT_RENAME_LOSES_PERMISSIONS,
     ZK_IMPORT_MOVES_TO_MORE_READERS,
     ZK_IMPORT_PRUNES_TOP_OF_TREE,
     ZK_IMPORT_PRUNES_ALL_CHILDREN,
@@ -50,6 +52,7 @@ typedef enum zk_import_place { ZK_IMPORT_ABOVE_TARGET, ZK_IMPORT_AT_TARGET, ZK_I
 typedef struct zk_import_facts {
     zk_import_place_t place;
     bool is_tree_root; /* the real "/", and not a chroot */
+    bool is_quota_usage;
     bool is_root;      /* "/" of this session, which always exists */
 
     /* From the input. */
@@ -84,8 +87,10 @@ zk_import_decision_t zk_import_decide(const zk_import_options_t *options, const 
 /* A znode that the input lacks. */
 typedef struct zk_import_surplus {
     bool is_ephemeral;
+    bool has_ignored_file; /* a hidden file has its name */
+    bool may_be_renamed;   /* the import creates a znode */
     zk_acl_vector_t acl, parent_acl;
-    const zk_acl_vector_t *moved_to; /* the most open ACL with which the import creates its value; NULL: it does not */
+    const zk_acl_vector_t *moved_to; /* the most open ACL under which the import writes its value; NULL: it does not */
 } zk_import_surplus_t;
 
 /* KEEP, DELETE or REJECT.  The caller also keeps the ancestors of a znode that is kept. */

@@ -46,11 +46,15 @@ void zk_import_note_new_value(zk_import_t *import, zk_str_t data, zk_acl_vector_
 
 static zk_import_surplus_t collect_facts(const zk_import_t *import, const zk_cli_znode_t *znode)
 {
-    return (zk_import_surplus_t){.is_ephemeral = znode->stat.ephemeral_owner != 0,
-                                 .acl = znode->acl,
-                                 .parent_acl = znode->parent_acl,
-                                 .moved_to =
-                                     zk_map64_get(&import->pass.new_values, hash_of_value(import, znode->data))};
+    zk_str_t relative_path = zk_import_relative_path(import, znode->path);
+
+    return (zk_import_surplus_t){
+        .is_ephemeral = znode->stat.ephemeral_owner != 0,
+        .has_ignored_file = zk_map_str_get(&import->input->directory.ignored, relative_path) != NULL,
+        .may_be_renamed = import->pass.first_creates->nelts > 0,
+        .acl = znode->acl,
+        .parent_acl = znode->parent_acl,
+        .moved_to = zk_map64_get(&import->pass.new_values, hash_of_value(import, znode->data))};
 }
 
 static bool stays(zk_shell_t *shell, const zk_cli_znode_t *znode, void *baton)

@@ -41,7 +41,7 @@ typedef struct zk_import_pass {
     int64_t unchanged, kept_acls, ephemerals;
 
     /* import_prune.c */
-    zk_map64_t new_values; /* the most open ACL with which each value is created, by the hash of the value */
+    zk_map64_t new_values; /* the most open ACL under which each value is written, by the hash of the value */
 
     /* import_counters.c */
     zk_map_str_t counters;   /* the increase that each counter still needs, by path */
@@ -88,7 +88,7 @@ void zk_import_compare(zk_import_t *import);
 
 /* ---- import_prune.c ---- */
 
-/* Remember that DATA is created with ACL, which must outlive the pass.  Pruning its old znode would be a move. */
+/* Remember that DATA is written under ACL, which must outlive the pass.  Pruning its old znode would be a move. */
 void zk_import_note_new_value(zk_import_t *import, zk_str_t data, zk_acl_vector_t *acl);
 
 /* After the comparison, pass the deletion of each znode that the input lacks to zk_import_write. */

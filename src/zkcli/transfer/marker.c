@@ -4,6 +4,7 @@
 #include <string.h>
 #include <apr_strings.h>
 
+#include "base/decode.h"
 #include "base/file.h"
 #include "cli/print.h"
 #include "tree/path.h"
@@ -41,23 +42,70 @@ static const char *parse_line(zk_export_marker_entry_t *entry, const char *line)
     zk_buffer_free(&complaints);
     line += letters;
     entry->is_protected = strncmp(line, PROTECTED, strlen(PROTECTED)) == 0;
-    return strchr(line, '/');
+    line += entry->is_protected ? strlen(PROTECTED) : 0;
+    line += strspn(line, " \t");
+    return zk_path_is_valid(zk_str(line)) ? line : NULL;
 }
 
-apr_status_t zk_export_marker_read(zk_export_marker_t *marker, const char *directory, apr_pool_t *pool, zk_note_t *note)
+/* Users edit FILE.  A line that cannot be read is an error, because skipping it would drop the protection of a znode.
+ * Only the first line is free text. */
+static apr_status_t parse_file(zk_map_str_t *entries, const char *file, apr_pool_t *pool, zk_note_t *note)
 {
-    char *file = apr_pstrcat(pool, directory, "/" ZK_EXPORT_MARKER_FILE, NULL), *text, *rest, *line;
-    apr_status_t rv = zk_file_read(&text, NULL, file, INT32_MAX, pool, note);
+    char *bytes;
+    size_t size;
+    apr_status_t rv = zk_file_read(&bytes, &size, file, INT32_MAX, pool, note);
+    const char *text = bytes, *end;
 
-    for (; rv == APR_SUCCESS && (line = apr_strtok(text, "\r\n", &rest)) != NULL; text = NULL) {
+    if (rv != APR_SUCCESS)
+        return rv;
+    zk_decode_to_utf8(&text, &size, pool);
+    end = text + size;
+    for (int number = 1; text < end; number++) {
+        size_t length = strcspn(text, "\r\n");
+        const char *line = apr_pstrmemdup(pool, text, length);
         zk_export_marker_entry_t *entry = apr_pcalloc(pool, sizeof(*entry));
         const char *path = parse_line(entry, line);
+        bool is_free_text = number == 1 && strncmp(line, WORLD, strlen(WORLD)) != 0;
 
         if (path != NULL)
-            zk_map_str_set(&marker->entries, zk_str(path), entry);
-        if (path != NULL && entry->is_protected)
-            zk_map_str_set(&marker->unseen, zk_str(path), entry);
+            zk_map_str_set(entries, zk_str(path), entry);
+        else if (!is_free_text && line[strspn(line, " \t")] != '\0')
+            return zk_note(note, APR_EGENERAL,
+                           "'%s' line %d is not of the form \"" WORLD "PERMISSIONS [protected] PATH\". "
+                           "Correct it, or export again",
+                           file, number);
+        text += length + (text[length] == '\r' && text[length + 1] == '\n' ? 2 : 1);
     }
+    return APR_SUCCESS;
+}
+
+static void add_entry(zk_export_marker_t *marker, zk_str_t path, zk_export_marker_entry_t *entry)
+{
+    if (zk_map_str_get(&marker->entries, path) != NULL)
+        return;
+    zk_map_str_set(&marker->entries, path, entry);
+    if (entry->is_protected)
+        zk_map_str_set(&marker->unseen, path, entry);
+}
+
+apr_status_t zk_export_marker_read(zk_export_marker_t *marker, const char *directory, zk_str_t from, zk_str_t to,
+                                   apr_pool_t *pool, zk_note_t *note)
+{
+    zk_export_marker_t whole = {ZK_MAP_STR_INIT, ZK_MAP_STR_INIT};
+    apr_status_t rv =
+        parse_file(&whole.entries, apr_pstrcat(pool, directory, "/" ZK_EXPORT_MARKER_FILE, NULL), pool, note);
+    zk_export_marker_entry_t top = zk_export_marker_find(&whole, from);
+    int from_length = from.length == 1 ? 0 : from.length, to_length = to.length == 1 ? 0 : to.length;
+    const zk_map_str_entry_t *listed;
+    uint32_t cursor = 0;
+
+    if (top.is_protected || top.world_perms != ZK_PERM_ALL)
+        add_entry(marker, to, apr_pmemdup(pool, &top, sizeof(top)));
+    while ((listed = zk_map_str_next(&whole.entries, &cursor)) != NULL)
+        if (listed->key_length > from.length && zk_path_is_within(zk_str(listed->key), from))
+            add_entry(marker, zk_str(apr_psprintf(pool, "%.*s%s", to_length, to.data, listed->key + from_length)),
+                      listed->value);
+    zk_export_marker_free(&whole);
     return rv;
 }
 

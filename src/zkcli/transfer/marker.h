@@ -35,9 +35,10 @@ typedef struct zk_export_marker {
 void zk_export_marker_append(zk_buffer_t *text, const char *path, const zk_acl_vector_t *acl,
                              const zk_acl_vector_t *parent_acl);
 
-/* Add the entries of the marker of DIRECTORY to MARKER, in POOL.  ENOENT if there is none. */
-apr_status_t zk_export_marker_read(zk_export_marker_t *marker, const char *directory, apr_pool_t *pool,
-                                   zk_note_t *note);
+/* Add the list in the marker of DIRECTORY to MARKER, in POOL.  Only the part at and below the znode FROM is taken, and
+ * its paths begin with TO instead.  An entry that MARKER already has stays. */
+apr_status_t zk_export_marker_read(zk_export_marker_t *marker, const char *directory, zk_str_t from, zk_str_t to,
+                                   apr_pool_t *pool, zk_note_t *note);
 
 /* Record that the znode PATH has a file. */
 void zk_export_marker_see(zk_export_marker_t *marker, zk_str_t path);

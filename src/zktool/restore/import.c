@@ -11,6 +11,7 @@
 #include "cli/connect.h"
 #include "client/requests.h"
 #include "tree/path.h"
+#include "tree/quota.h"
 #include "tree/sequence.h"
 #include "zktool/history/history_files.h"
 #include "zktool/history/history_progress.h"
@@ -157,12 +158,6 @@ static bool is_same_stat(const zk_stat_persisted_t *a, const zk_stat_persisted_t
            a->mtime == b->mtime && a->version == b->version && a->cversion == b->cversion && a->aversion == b->aversion;
 }
 
-/* Servers count the usage of a quota again when they load a snapshot. */
-static bool is_usage(zk_str_t path)
-{
-    return zk_path_is_within(path, zk_str("/zookeeper/quota")) && zk_str_equal_c(zk_path_name(path), "zookeeper_stats");
-}
-
 static bool has_acl(zk_tree_t *tree, const zk_znode_t *znode, const zk_acl_vector_t *acl)
 {
     zk_acl_list_t *list = zk_acl_intern(zk_tree_acls(tree), acl);
@@ -183,7 +178,8 @@ static bool compare_znode(void *baton, const zk_source_znode_t *znode)
         return false;
     zk_znode_stat_persisted(kept, &stat);
     return is_same_stat(&stat, &znode->stat) && has_acl(job->past->tree, kept, &znode->acl) &&
-           (zk_str_equal(zk_znode_data(kept), znode->data) || is_usage(znode->path));
+           (zk_str_equal(zk_znode_data(kept), znode->data) ||
+            zk_quota_is_usage(znode->path)); /* a start counts it again */
 }
 
 static void ignore_ephemeral(void *baton, zk_str_t path)
