@@ -33,4 +33,7 @@ const zk_metric_row_t *zk_metric_reader_next_row(zk_metric_reader_t *reader,
 bool zk_metric_reader_next_value(zk_metric_reader_t *reader, const struct zk_admin_facts *facts,
                                  zk_metric_value_t *value);
 
+/* Are the keys of ROW the names of the znodes below the root?  An ACL may hide those. */
+bool zk_metric_names_znodes(const zk_metric_row_t *row);
+
 #endif

@@ -102,6 +102,16 @@ def test_strangers_can_do_what_the_table_says(ours, authority, settings):
 
 @pytest.mark.root
 @on_two_hosts
+def test_a_whitelist_shows_other_machines_names_and_clients(ours, authority):
+    server = sample(ours, authority)
+    server.cfg['4lw.commands.whitelist'] = 'mntr,stat'
+    await_readiness(server.launch())
+    remote, other = Person(from_other_host(server)), OtherClient(server)
+    assert [cell(remote, other, row) for row in ('word mntr', 'word stat')] == ['yes:N', 'yes:C']
+
+
+@pytest.mark.root
+@on_two_hosts
 def test_the_superuser_gets_what_strangers_are_denied(ours, authority):
     """Proves that the denied attempts are well-formed, and that each letter can be detected."""
     server = await_readiness(sample(ours, authority).launch())
