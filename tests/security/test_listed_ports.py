@@ -1,6 +1,7 @@
 """Tests secure client ports in the lines of the server list: `;2181;2281` and `;;2281`."""
 
 import json
+import re
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -18,6 +19,7 @@ from harness.waiting import wait_for, wait_for_value
 pytestmark = pytest.mark.apart('the ports are those of the server list')
 
 SURVEY, SESSIONS, KICK = 7005, 1, 2
+JOIN_MARK = '# ---- written by `zkserver join`, which replaces it ----'
 
 
 class Member(lists.Listed):
@@ -69,6 +71,12 @@ def assert_ports(member, authority, plain, secure):
                    'the ports of %s' % member)
 
 
+def saved_list(member):
+    """The text of the dynamic file that zoo.cfg names; empty without one."""
+    named = re.search('^dynamicConfigFile=(.*)', Path(member.config_path).read_text(), re.M)
+    return Path(named[1]).read_text() if named else ''
+
+
 def tls_options(authority):
     return '--tls-ca', authority.path('ca.pem'), '--tls-cert', authority.path('client.pem')
 
@@ -85,6 +93,37 @@ def test_the_ports_follow_the_line_and_a_restart_agrees(ours, authority):
         member.launch()
         ensemble.settle()
         assert_ports(member, authority, member.has_plain, member.has_secure)
+
+
+@pytest.mark.parametrize('has_keys', [False, True], ids=['only the line', 'a file of join'])
+@pytest.mark.parametrize('keeps_plain', [False, True], ids=['loses the plain port', 'loses the secure port'])
+def test_a_port_is_closed_when_its_server_is_removed_and_added_without_it(ours, authority, keeps_plain, has_keys):
+    ensemble = Ensemble([ours] * 3, authority, has_secure=True)
+    member, leader = ensemble[1], ensemble[3]
+    if has_keys:
+        member.lines = '%s\nclientPort=%d\nclientPortAddress=%s\n' % (JOIN_MARK, member.port, member.host)
+    ensemble.start(leader=3)
+    assert lists.reconfigure(leader, w.reconfig(leaving='1')) == w.OK
+    wait_for(lambda: 'server.1=' not in saved_list(member), 'the removed server to save the list')
+    member.has_plain, member.has_secure = keeps_plain, not keeps_plain
+    wait_for_value(lambda: ensemble.ask_for(member, leader), w.OK, 'the server to be added')
+    assert_ports(member, authority, member.has_plain, member.has_secure)
+    wait_for(lambda: 'server.1=' in saved_list(member), 'the added server to save the list')
+    member.kill()
+    member.launch()
+    assert_ports(member, authority, member.has_plain, member.has_secure)
+
+
+def test_a_server_that_was_down_closes_the_port_that_it_has_lost(ours, authority):
+    ensemble = Ensemble([ours] * 3, authority, has_secure=True).start(leader=3)
+    member = ensemble[1]
+    assert ensemble.ask_for(member, ensemble[3]) == w.OK
+    wait_for(lambda: saved_list(member), 'the list to be saved')
+    member.stop()
+    member.has_plain = False
+    assert ensemble.ask_for(member, ensemble[3]) == w.OK
+    member.launch()
+    assert_ports(member, authority, False, True)
 
 
 def test_the_console_requires_a_certificate_while_the_client_ports_do(ours, authority):
@@ -131,7 +170,7 @@ def test_a_secure_port_may_get_the_number_of_the_plain_one(ours, authority):
     assert_ports(member, authority, True, True)
 
 
-def test_a_server_without_a_certificate_keeps_its_plain_port(ours, authority):
+def test_a_server_without_a_certificate_closes_its_plain_port_too(ours, authority):
     ensemble = Ensemble([ours] * 3, authority, has_secure=False)
     member = ensemble[1]
     member.cfg['ssl.keyStore.location'] = None
@@ -139,6 +178,9 @@ def test_a_server_without_a_certificate_keeps_its_plain_port(ours, authority):
     member.has_plain, member.has_secure = False, True
     assert ensemble.ask_for(member, ensemble[3]) == w.OK
     member.wait_for_log('secure client port %d, which stays closed' % member.secure_port)
+    assert_ports(member, authority, False, False)
+    member.has_plain, member.has_secure = True, False
+    assert ensemble.ask_for(member, ensemble[3]) == w.OK
     assert_ports(member, authority, True, False)
 
 
