@@ -45,10 +45,11 @@ static void log_removed(void *baton, const char *path, apr_time_t mtime)
 /* The free space does not show a user quota, so the next start would spare the same files and fail again. */
 void zk_server_free_space(zk_server_t *server)
 {
+    zk_spared_t no_room = {.files = 0};
     zk_note_t note;
 
     if (server->failed && server->has_lacked_space && zk_settings_spares_history(server->config) &&
-        zk_store_purge_own(server->store, zk_settings_retain_count(server->config), ZK_PURGE_LIGHT, NULL, log_removed,
-                           NULL, server->pool, &note) != APR_SUCCESS)
+        zk_store_purge_own(server->store, zk_settings_retain_count(server->config), ZK_PURGE_LIGHT, &no_room,
+                           log_removed, NULL, server->pool, &note) != APR_SUCCESS)
         zk_error("Error occurred while purging: %s", note.text);
 }

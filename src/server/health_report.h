@@ -34,6 +34,7 @@ typedef struct zk_health_sources {
     bool has_unmerged;   /* a leader has replaced standalone data, whose files are still there */
     bool has_other_log_dir; /* it started without its latest logs, and now writes into the directory that it found */
     bool is_list_unsaved;   /* a restart would read an older server list */
+    int64_t history_ms;     /* how far back its snapshots and logs reach; -1: unknown */
 } zk_health_sources_t;
 
 /* The measurements from which this server's problems follow; -1: unknown, or not applicable. */

@@ -16,6 +16,7 @@
 #include "base/plat.h"
 #include "server/space.h"
 #include "store/extra.h"
+#include "store/history_start.h"
 #include "store/owner.h"
 #include "wire/health.h"
 
@@ -29,6 +30,8 @@ enum {
     PURGE_RETRY_MS = 10000,
     /* How long an exported snapshot keeps its name, so that its senders can open it. */
     EXPORT_KEEP_MS = 10000,
+    /* Between two searches for the start of the history, which a cleanup job or a leader's snapshot can move. */
+    HISTORY_CHECK_MS = 10000,
     /* How long a start on a full disk waits for its purge. */
     START_PURGE_MS_MAX = 20000
 };
@@ -91,6 +94,7 @@ struct zk_snapshot_thread {
     zk_spared_t spared;
     int64_t snapshot_bytes; /* of the next one, as of the last check of the space */
     int64_t touched_ms;
+    int64_t next_history_ms; /* when to search for the start of the history again */
     int64_t purge_retry_ms;  /* 0: no purge is put off for a file in use */
     zk_purge_t put_off_kind; /* the most thorough of those that are */
     bool was_in_use;         /* a file, at the last attempt */
@@ -103,6 +107,7 @@ struct zk_snapshot_thread {
     atomic_int loss;  /* a zk_files_loss_t */
     atomic_int space_level; /* a zk_space_level_t */
     _Atomic(int64_t) free_bytes, full_in_ms;
+    _Atomic(int64_t) history_start_ms; /* see store/history_start.h */
     _Atomic(int64_t) job_ms; /* when the current job began; 0: there is none, or it purges, which can take long */
 };
 
@@ -309,6 +314,7 @@ static void attempt_purge(zk_snapshot_thread_t *thread, zk_purge_t kind)
     rv = zk_store_purge_own(thread->store, thread->retain_count, kind, thread->spares_history ? &thread->spared : NULL,
                             purged, NULL, scratch, &note);
     report_purge(thread, rv, &note);
+    thread->next_history_ms = 0;
     thread->was_in_use = plat_status_is_in_use(rv);
     if (thread->purge_retry_ms == 0 || kind >= thread->put_off_kind) {
         thread->purge_retry_ms = thread->was_in_use ? plat_monotonic_ms() + PURGE_RETRY_MS : 0;
@@ -450,6 +456,18 @@ static void relieve_shortage(zk_snapshot_thread_t *thread, int64_t snapshot_byte
     purge_for_space(thread, zk_space_log_shortage(thread->store));
 }
 
+static void publish_history(zk_snapshot_thread_t *thread)
+{
+    apr_pool_t *scratch;
+
+    if (plat_monotonic_ms() < thread->next_history_ms)
+        return;
+    thread->next_history_ms = plat_monotonic_ms() + HISTORY_CHECK_MS;
+    apr_pool_create_ex(&scratch, thread->pool, zk_pool_abort, NULL);
+    atomic_store(&thread->history_start_ms, zk_store_history_start_ms(thread->store, scratch));
+    apr_pool_destroy(scratch);
+}
+
 static void do_look(zk_snapshot_thread_t *thread, const snapshot_job_t *job)
 {
     const char *snapshot_dir = zk_store_snapshot_dir(thread->store);
@@ -471,6 +489,7 @@ static void do_look(zk_snapshot_thread_t *thread, const snapshot_job_t *job)
             look_and_warn(thread, &thread->spaces[1], log_dir, job);
     }
     publish_space(thread, job);
+    publish_history(thread);
     if (plat_monotonic_ms() - thread->touched_ms >= TOUCH_MS) {
         thread->touched_ms = plat_monotonic_ms();
         apr_pool_create_ex(&scratch, thread->pool, zk_pool_abort, NULL);
@@ -557,6 +576,7 @@ apr_status_t zk_snapshot_thread_start(zk_snapshot_thread_t **out, zk_store_t *st
     thread->touched_ms = plat_monotonic_ms();
     atomic_init(&thread->free_bytes, -1);
     atomic_init(&thread->full_in_ms, -1);
+    atomic_init(&thread->history_start_ms, -1);
     zk_worker_init(&thread->worker, workers, &options);
     /* Its own pool: APR pools belong to one thread. */
     rv = apr_pool_create_ex(&thread->pool, NULL, zk_pool_abort, NULL);
@@ -645,6 +665,16 @@ zk_space_level_t zk_snapshot_thread_space(zk_snapshot_thread_t *thread, int64_t 
     *free_bytes = atomic_load(&thread->free_bytes);
     *full_in_ms = atomic_load(&thread->full_in_ms);
     return (zk_space_level_t)atomic_load(&thread->space_level);
+}
+
+int64_t zk_snapshot_thread_history_ms(zk_snapshot_thread_t *thread)
+{
+    const int64_t start_ms = thread != NULL ? atomic_load(&thread->history_start_ms) : -1;
+    const int64_t now_ms = plat_wall_ms();
+
+    if (start_ms < 0)
+        return -1;
+    return now_ms > start_ms ? now_ms - start_ms : 0;
 }
 
 zk_files_loss_t zk_snapshot_thread_loss(zk_snapshot_thread_t *thread)

@@ -68,6 +68,15 @@ static const char *copy(const zk_health_t *health, zk_str_t text)
     return zk_str_size(text) > 0 ? apr_pstrmemdup(health->pool, text.data, zk_str_size(text)) : "";
 }
 
+/* REST follows a report.  It is empty if the member runs an earlier release. */
+static int64_t read_history_ms(zk_str_t rest)
+{
+    zk_reader_t reader = zk_reader(rest.data, zk_str_size(rest));
+    const int64_t history_ms = zk_read_long(&reader);
+
+    return reader.failed ? -1 : history_ms;
+}
+
 static void merge(zk_health_t *health, zk_health_member_t *member, const zk_survey_member_t *part, bool is_public)
 {
     const zk_health_answer_t *report = part->answer;
@@ -83,6 +92,7 @@ static void merge(zk_health_t *health, zk_health_member_t *member, const zk_surv
         return;
     }
     member->accepts_probes = true;
+    member->history_ms = read_history_ms(part->rest);
     member->servers = zk_str_size(report->servers) > 0 ? copy(health, report->servers) : NULL;
     zk_health_read_srvr(member, copy(health, report->srvr), health->pool);
     if (before.mode != NULL) /* probes take different times, so only the first zxids are comparable */

@@ -24,6 +24,7 @@ typedef struct zk_health_member {
     int32_t secure_port; /* as it has announced; 0: none or unknown */
     int32_t code;     /* of its part in the last query */
     const zk_health_answer_t *report; /* NULL: none */
+    int64_t history_ms;               /* with a report: how far back its snapshots and logs reach; -1: unknown */
     const char *servers;              /* its own server list; NULL: unknown */
     const char *mode;                 /* as in `srvr`; NULL: it is down, or its state is unknown */
     const char *refusal;              /* why it refuses its leader; NULL: it does not */

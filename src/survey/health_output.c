@@ -6,7 +6,8 @@
 
 #include "base/host.h"
 
-enum { REASON_COLUMN = 3, BASIC_COLUMNS = 6, COLUMNS = 10 };
+enum { REASON_COLUMN = 3, BASIC_COLUMNS = 6, COLUMNS = 11 };
+enum { MINUTE_MS = 60 * 1000, HOUR_MS = 60 * MINUTE_MS, DAY_MS = 24 * HOUR_MS };
 
 static const char *const level_names[] = {"note", "unknown", "warning", "critical"};
 
@@ -25,6 +26,16 @@ static const char *address_of(const zk_health_member_t *item, apr_pool_t *pool)
 static const char *amount(int64_t value, int64_t divisor, const char *unit, apr_pool_t *pool)
 {
     return value < 0 ? "-" : apr_psprintf(pool, "%" APR_INT64_T_FMT "%s", (apr_int64_t)(value / divisor), unit);
+}
+
+/* Rounds down, in the largest unit that gives at least 2. */
+static const char *duration_of(int64_t ms, apr_pool_t *pool)
+{
+    if (ms >= 2 * DAY_MS)
+        return amount(ms, DAY_MS, " d", pool);
+    if (ms >= 2 * HOUR_MS)
+        return amount(ms, HOUR_MS, " h", pool);
+    return ms >= 2 * MINUTE_MS ? amount(ms, MINUTE_MS, " min", pool) : amount(ms, 1000, " s", pool);
 }
 
 static const char *date_of(int64_t seconds, apr_pool_t *pool)
@@ -59,12 +70,14 @@ static void fill_row(const char **row, const zk_health_t *health, const zk_healt
     row[7] = report != NULL ? amount(report->fsync_ms, 1, " ms", pool) : "?";
     row[8] = report != NULL ? date_of(report->certificate_expires_s, pool) : "?";
     row[9] = report != NULL ? amount(report->archive_lag_ms, 1000, " s", pool) : "?";
+    row[10] = report != NULL && item->history_ms >= 0 ? duration_of(item->history_ms, pool) : "?";
 }
 
 void zk_health_print_members(const zk_health_t *health, bool has_details, zk_buffer_t *out)
 {
-    static const char *const heads[COLUMNS] = {"id",      "address",   "role",  "zxid",        "behind",
-                                               "version", "disk free", "fsync", "cert expiry", "archive lag"};
+    static const char *const heads[COLUMNS] = {"id",          "address",     "role",      "zxid",
+                                               "behind",      "version",     "disk free", "fsync",
+                                               "cert expiry", "archive lag", "history"};
     const char *(*rows)[COLUMNS] = apr_pcalloc(health->pool, (apr_size_t)(health->count + 1) * sizeof(*rows));
     int last = (has_details ? COLUMNS : BASIC_COLUMNS) - 1, column;
     size_t widths[COLUMNS] = {0};
@@ -125,6 +138,7 @@ void zk_health_write_member(const zk_health_t *health, const zk_health_member_t 
     write_amount(json, "fsync_ms", member->report->fsync_ms);
     write_amount(json, "certificate_expires", member->report->certificate_expires_s);
     write_amount(json, "archive_lag_ms", member->report->archive_lag_ms);
+    write_amount(json, "history_ms", member->history_ms);
 }
 
 static void write_links(const zk_health_t *health, const zk_health_member_t *from, zk_json_writer_t *json)

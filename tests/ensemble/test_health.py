@@ -1,6 +1,8 @@
 """Tests `zkserver health`, and that `ok-to-stop`, `members` and the console report the same facts."""
 
 import json
+import os
+import time
 from pathlib import Path
 
 import pytest
@@ -9,6 +11,7 @@ from ensemble import steps
 from ensemble.breakable import Breakable, ask
 from harness import certificates, cleanup, jaas, web, wire as w
 from harness.client import Client
+from harness.data_files import snapshots, write_until
 from harness.ensemble import Ensemble
 from harness.network import Hosts, free_port
 from harness.processes import run
@@ -40,6 +43,19 @@ def test_a_standalone_server_is_checked(ours, folder):
     report = health(server)
     assert [one['mode'] for one in report['members']] == ['standalone'] and report['links'] == []
     assert ask(server, 'health').stdout.startswith('status: ')
+
+
+def test_the_history_reaches_back_to_the_oldest_snapshot(ours):
+    day = 24 * 3600
+    server = Server(ours, {'snapCount': 10}).start()
+    write_until(Client(server), lambda: len(snapshots(server)) > 5, 'six snapshots')
+    server.stop()
+    os.utime(snapshots(server)[0], (time.time() - 3.5 * day,) * 2)
+    server.start()
+    history_ms = wait_for(lambda: health(server)['members'][0]['history_ms'], 'the length of the history')
+    assert history_ms // 1000 // day == 3
+    heads, row = ask(server, 'health').stdout.splitlines()[1:3]
+    assert row[heads.index('history'):] == '3 d'
 
 
 def test_a_session_gets_only_the_public_state(client):

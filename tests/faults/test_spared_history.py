@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 
 from archive import mounts
+from ensemble import steps
 from harness.client import Client
 from harness.data_files import logs, snapshots, write_many, write_until, zxid_of
 from harness.disk import Disk
@@ -45,6 +46,14 @@ def leave_free(disk, free_bytes):
         os.posix_fallocate(filler.fileno(), filler.tell(), shutil.disk_usage(disk).free - free_bytes)
 
 
+def size_of(disk, pattern):
+    size = 0
+    for file in (disk / 'version-2').glob(pattern):
+        with contextlib.suppress(FileNotFoundError):
+            size += file.stat().st_blocks * 512
+    return size
+
+
 def assert_no_disk_problem(server):
     assert [warning for warning in WARNINGS if warning in server.log()] == []
     health = run(server.kind, 'health', server.config_path, code=None).stdout
@@ -72,6 +81,19 @@ def test_an_autopurge_setting_spares_nothing_and_undelete_mentions_the_purge(our
     assert len(snapshots(server)) <= 5  # three, and the extra ones of the restart
     assert 'were purged' in run(*command, '/shop', server.config_path, code=1).stderr
     assert 'were purged' in run(*command, '--until', '0x3', '/shop', server.config_path, code=1).stderr
+
+
+def test_the_retain_count_as_a_property_spares_nothing_and_yields_to_the_file(ours):
+    """The image sets this property on an emptyDir."""
+    server, _ = on_disk(ours, '1g')
+    server.props['zookeeper.autopurge.snapRetainCount'] = '3'
+    take_snapshots(server.start(), 10)
+    restart_and_purge(server)
+    assert len(snapshots(server)) <= 5  # three, and the extra ones of the restart
+    server.cfg['autopurge.snapRetainCount'] = 8
+    take_snapshots(server.restart(), 10)
+    restart_and_purge(server)
+    assert 8 <= len(snapshots(server)) <= 10
 
 
 def test_spared_logs_lose_their_padding_and_zookeeper_reads_them(ours, java):
@@ -125,6 +147,50 @@ def test_the_history_of_an_idle_server_gives_way_to_another_program(ours, filled
     assert_no_disk_problem(server)
 
 
+def test_the_history_does_not_fill_the_last_quarter_of_a_disk(ours):
+    server, disk = on_disk(ours, '1g')
+    take_snapshots(server.start(), 30, bytes(150000))
+    oldest = snapshots(server)[0]
+    leave_free(disk, 240 * MIB)  # without that limit, this is room for 44 MiB
+    wait_for(lambda: not oldest.exists() and size_of(disk, 'log.*') < 20 * MIB, 'the removal of the oldest files')
+    restart_and_purge(server)
+    assert len(snapshots(server)) > 6
+
+
+def test_the_history_gives_way_after_a_snapshot_transfer(ours):
+    ensemble = steps.patient([ours] * 3, cfg={'snapCount': 10, 'snapshotSizeFactor': -1})
+    follower, leader, disk = ensemble[1], ensemble[3], mounts.tmpfs('1g')
+    follower.cfg['dataLogDir'] = str(disk)
+    ensemble.start(leader=3)
+    take_snapshots(leader, 20, bytes(300000))
+    ensemble.wait_for_same_zxid()
+    follower.stop()
+    write_many(Client(leader), 600)  # more than commitLogCount
+    follower.start()
+    ensemble.settle().wait_for_same_zxid()
+    restart_and_purge(follower)
+    assert (disk / 'version-2/log-100000001.superseded').exists()
+    before = size_of(disk, '*.superseded')
+    leave_free(disk, 80 * MIB)  # too much for a disk warning, which would remove all these files
+    wait_for(lambda: size_of(disk, '*.superseded') < before - 10 * MIB, 'the removal of the oldest files')
+    restart_and_purge(follower)
+    assert size_of(disk, '*.superseded') > 3 * MIB
+
+
+def test_a_member_that_misses_a_few_megabytes_keeps_its_history(ours):
+    """It receives them from the log, although they are far more than a snapshot, which would end its history."""
+    ensemble = steps.patient([ours] * 3, cfg={'snapCount': 400})
+    follower, leader = ensemble.start(leader=3)[1], ensemble[3]
+    write_many(Client(leader), 4000, data=bytes(5000))
+    ensemble.wait_for_same_zxid()
+    follower.stop()
+    before = logs(follower)[:-1]
+    write_many(Client(leader), 600, data=bytes(5000))  # more than commitLogCount
+    follower.start()
+    ensemble.settle().wait_for_same_zxid()
+    assert before and [log for log in before if not log.exists()] == []
+
+
 def test_a_server_that_exceeds_a_hidden_quota_removes_the_history_as_it_exits(ours):
     server, _ = on_disk(ours, '1g')
     disk = Disk(server)
@@ -135,6 +201,23 @@ def test_a_server_that_exceeds_a_hidden_quota_removes_the_history_as_it_exits(ou
         client.create('/rejected')
     server.wait_for_log('Exiting JVM with code 1')
     assert 3 <= len(snapshots(server)) <= 5
+
+
+def test_a_server_that_exceeds_a_hidden_quota_removes_superseded_history_too(ours):
+    server, mount = on_disk(ours, '1g')
+    disk = Disk(server)
+    take_snapshots(server.start(), 12, bytes(300000))
+    server.stop()
+    server.cfg['snapCount'] = 100000
+    for file in snapshots(server)[:-1] + logs(server)[:-1]:  # as after a snapshot transfer
+        file.rename(file.with_name(file.name.replace('.', '-') + '.superseded'))
+    client, oldest = Client(server.start()), mount / 'version-2/log-1.superseded'
+    assert oldest.exists()
+    disk.fail('full', '/log.')
+    with contextlib.suppress(ConnectionError):
+        client.create('/rejected')
+    server.wait_for_log('Exiting JVM with code 1')
+    assert not oldest.exists() and size_of(mount, '*.superseded') > 0
 
 
 def test_the_history_does_not_use_up_the_inodes(ours):

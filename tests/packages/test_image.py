@@ -14,6 +14,7 @@ from conformance.golden_files import unpack
 from harness import options, web
 from harness.certificates import PASSWORD, Authority
 from harness.client import Client
+from harness.data_files import files_in, write_until
 from harness.ensemble import PATIENT_LEADER, Ensemble
 from harness.network import Hosts, is_listening, of_the_machine
 from harness.processes import run
@@ -369,6 +370,21 @@ def test_a_changed_list_outlives_the_container_until_the_variables_have_another_
         assert has_observer(zoo) == expected
         assert zoo.exec('zkserver', 'ready').startswith('ready: leader')
         assert zoo.stop() == 0
+
+
+@pytest.mark.parametrize('place, variables, own_file, kept', [
+    ('/data', {}, None, 3), ('/datalog', {}, None, 3), ('/data', {}, OWN_FILE, 3), ('/logs', {}, None, None),
+    ('/data', {'ZOO_AUTOPURGE_SNAPRETAINCOUNT': 6}, None, 6), ('/data', {}, OWN_FILE + 'autopurge.snapRetainCount=6\n', 6)],
+    ids=['data', 'transaction logs', 'own zoo.cfg', 'no data', 'variable', 'setting'])
+def test_an_empty_dir_keeps_three_snapshots_unless_autopurge_is_set(container, place, variables, own_file, kept):
+    mounts = {'/data': volume(), place: empty_dir()}
+    if own_file:
+        mounts['/conf/zoo.cfg'] = volume(files={'zoo.cfg': own_file}) / 'zoo.cfg'
+    zoo = container({'JVMFLAGS': '-Dzookeeper.snapCount=10', **variables}, mounts=mounts).start()
+    write_until(Client(zoo), lambda: zoo.log().count('Snapshot taken') > 12, 'snapshots')
+    assert zoo.stop() == 0
+    count = len(files_in(mounts['/data'] / 'version-2', 'snapshot'))
+    assert count > 9 if kept is None else kept <= count <= kept + 2  # the last ones may follow the last purge
 
 
 def test_a_volume_at_conf_keeps_the_list_itself(container):

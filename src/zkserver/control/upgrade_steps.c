@@ -46,7 +46,7 @@ void zk_upgrade_steps_print(const zk_config_t *config, FILE *out, apr_pool_t *sc
          "only the superuser can run commands such as sessions, kick and drain. To run them from another machine or "
          "account, configure a superuser."},
         {has_data && zk_settings_spares_history(config),
-         "the data directory keeps seven days of history while the disk has room. If its volume has a quota that df "
+         "the data directory keeps up to 1 GiB of older history. If its volume has a quota below 2 GiB that df "
          "does not show, set autopurge.snapRetainCount=3."},
         {!is_unset(config, "maintenance.trustLocal"),
          "maintenance.trustLocal has no effect. Remove it after the upgrade."},

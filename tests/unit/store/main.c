@@ -10,7 +10,7 @@ extern const zk_test_suite_t suite_aside, suite_log_part, suite_log_range, suite
     suite_read_ahead, suite_recover, suite_removal, suite_restore, suite_settle, suite_snappy,
     suite_snapshot_body, suite_snapshot_pace, suite_snapshot_read, suite_snapshot_stream,
     suite_snapshot_write, suite_truncate, suite_txnlog_read, suite_txnlog_write,
-    suite_continuity, suite_restored, suite_spared;
+    suite_continuity, suite_restored, suite_spared, suite_history_start;
 
 /* Run as the second process of a test: exit 0 if the lock on DIR is refused. */
 static int try_lock(const char *dir)
@@ -35,7 +35,7 @@ int main(int argc, const char *const *argv)
         &suite_log_part,      &suite_golden,        &suite_lost_logs,     &suite_restore,
         &suite_settle,        &suite_held, &suite_marker,          &suite_log_range,     &suite_removal,
         &suite_continuity,    &suite_restored,      &suite_failures,      &suite_writers_file,
-        &suite_needed,        &suite_start_verdict, &suite_spared, NULL};
+        &suite_needed,        &suite_start_verdict, &suite_spared, &suite_history_start, NULL};
 
     if (argc == 3 && strcmp(argv[1], "--try-lock") == 0)
         return try_lock(argv[2]);

@@ -7,6 +7,8 @@
 #include "store/spared.h"
 
 #define PLENTY (INT64_C(1) << 40)
+#define MIB (INT64_C(1) << 20)
+#define GIB (INT64_C(1) << 30)
 #define DAY_MS (INT64_C(24) * 3600 * 1000)
 #define ALL_SNAPSHOTS "snapshot.18 snapshot.28 snapshot.38 snapshot.48 snapshot.58 snapshot.68 snapshot.78"
 #define RETAINED_SNAPSHOTS "snapshot.58 snapshot.68 snapshot.78"
@@ -171,8 +173,134 @@ static void the_number_of_files_is_limited(void)
     for (int i = 0; i <= COUNT; i++)
         files[i] = (zk_data_file_t){.path = zk_test_path("absent"), .zxid = i};
     spared.room[ZK_SPARED_SNAPSHOTS] = spared.room[ZK_SPARED_LOGS] = plenty;
-    CU_ASSERT_EQUAL(zk_spared_choose(&spared, &old, zk_test_pool()), COUNT / 2);
+    CU_ASSERT_EQUAL(zk_spared_choose(&spared, &old, zk_test_pool()).oldest_zxid, COUNT / 2);
     CU_ASSERT_EQUAL(spared.files, ZK_SPARED_FILES_MAX);
+}
+
+/* ---- limits of size ---- */
+
+/* True if a history of TAKEN_BYTES fits on a disk of TOTAL_BYTES that has ROOM_BYTES left. */
+static bool fits(int64_t taken_bytes, int64_t room_bytes, int64_t total_bytes)
+{
+    spared.files = 1;
+    spared.taken[ZK_SPARED_LOGS] = (zk_disk_amount_t){taken_bytes, 1};
+    spared.room[ZK_SPARED_LOGS] = (zk_disk_amount_t){room_bytes, PLENTY};
+    spared.total_bytes[ZK_SPARED_LOGS] = total_bytes;
+    return !zk_spared_lacks_room(&spared);
+}
+
+static void the_history_takes_at_most_a_gibibyte_of_an_empty_disk(void)
+{
+    CU_ASSERT_TRUE(fits(GIB, PLENTY, PLENTY));
+    CU_ASSERT_FALSE(fits(GIB + 1, PLENTY, PLENTY));
+}
+
+static void the_history_stays_out_of_the_last_quarter_of_a_disk(void)
+{
+    CU_ASSERT_TRUE(fits(256 * MIB, 3 * GIB, 8 * GIB));
+    CU_ASSERT_FALSE(fits(257 * MIB, 3 * GIB, 8 * GIB));
+    CU_ASSERT_TRUE(fits(8 * GIB / 100, GIB, 8 * GIB));
+    CU_ASSERT_FALSE(fits(8 * GIB / 100 + 1, GIB, 8 * GIB));
+}
+
+static void a_large_disk_that_is_three_quarters_full_keeps_a_history(void)
+{
+    CU_ASSERT_TRUE(fits(GIB, 48 * GIB, 200 * GIB));
+}
+
+/* Purge on a disk that is three quarters full.  It has room for 25 MiB of history, but the limit of 1 % is 4 MiB. */
+static void purge_above_the_limit(void)
+{
+    const zk_disk_amount_t room = {100 * MIB, PLENTY};
+
+    spared.total_bytes[ZK_SPARED_SNAPSHOTS] = spared.total_bytes[ZK_SPARED_LOGS] = 400 * MIB;
+    purge_with(ZK_PURGE_LIGHT, room, room);
+}
+
+static void the_limits_of_size_do_not_remove_the_files_of_another_server(void)
+{
+    migrate(2);
+    fixture_write_noise("snapshot.18", 5 * MIB);
+    purge_above_the_limit();
+    CU_ASSERT_STRING_EQUAL(fixture_log_names("snapshot"), ALL_SNAPSHOTS);
+    CU_ASSERT_TRUE(fits(10 * GIB, 40 * GIB, 50 * GIB));
+    CU_ASSERT_FALSE(fits(11 * GIB, 39 * GIB, 50 * GIB));
+}
+
+static void the_snapshot_of_a_restore_does_not_suspend_the_limits(void)
+{
+    zk_store_kept_t kept;
+
+    fixture_write_snapshot(fixture_store(), 0xf, 1, 0xf);
+    CU_ASSERT_EQUAL(zk_store_keep(fixture_store(), true, plat_wall_ms() - 2 * DAY_MS, &kept, zk_test_pool(), NULL),
+                    APR_SUCCESS);
+    write_history();
+    fixture_write_noise("snapshot.f", 5 * MIB);
+    purge_above_the_limit();
+    CU_ASSERT_STRING_EQUAL(fixture_log_names("snapshot"), ALL_SNAPSHOTS);
+}
+
+/* ---- after a snapshot transfer ---- */
+
+#define NEWEST_REPLACED_LOGS "log-50.superseded log-60.superseded log-70.superseded"
+
+/* Replace the files of write_history by a leader's snapshot.  Each log takes 2 MiB; the snapshots are small. */
+static void receive_snapshot(void)
+{
+    CU_ASSERT_EQUAL(fixture_receive_snapshot(fixture_store(), 0x100, 1, 0x100), APR_SUCCESS);
+    CU_ASSERT_EQUAL(zk_store_install(fixture_store(), 0x100, zk_test_pool(), NULL), APR_SUCCESS);
+    for (int i = 1; i <= 7; i++) {
+        fixture_write_noise(apr_psprintf(zk_test_pool(), "log-%d0.superseded", i), 2 * MIB);
+        set_age(apr_psprintf(zk_test_pool(), "snapshot-%d8.superseded", i), 8 - i);
+    }
+}
+
+static void the_replaced_history_gives_way_from_the_oldest_file(void)
+{
+    write_history();
+    receive_snapshot();
+    purge();
+    CU_ASSERT_EQUAL(spared.files, 4);
+    purge_with(ZK_PURGE_LIGHT, plenty, (zk_disk_amount_t){8 * MIB, PLENTY});
+    CU_ASSERT_STRING_EQUAL(fixture_log_names("log"), "log-40.superseded " NEWEST_REPLACED_LOGS);
+    CU_ASSERT_EQUAL(spared.files, 1);
+}
+
+static void the_newest_replaced_files_stay_without_room(void)
+{
+    write_history();
+    receive_snapshot();
+    purge_with(ZK_PURGE_LIGHT, plenty, (zk_disk_amount_t){-PLENTY, 0});
+    CU_ASSERT_STRING_EQUAL(fixture_log_names("log"), NEWEST_REPLACED_LOGS);
+    CU_ASSERT_EQUAL(spared.files, 0);
+}
+
+static void the_replaced_history_goes_before_the_later_one(void)
+{
+    write_history();
+    receive_snapshot();
+    for (int64_t zxid = 0x101; zxid <= 0x103; zxid++)
+        fixture_write_snapshot(fixture_store(), zxid, 1, zxid);
+    purge_with(ZK_PURGE_LIGHT, plenty, (zk_disk_amount_t){20 * MIB, PLENTY});
+    CU_ASSERT_STRING_EQUAL(fixture_log_names("log"), NEWEST_REPLACED_LOGS);
+    CU_ASSERT_TRUE(zk_test_exists(fixture_path("snapshot.100")));
+}
+
+static void the_replaced_history_has_the_limits_of_size(void)
+{
+    write_history();
+    receive_snapshot();
+    purge_above_the_limit();
+    CU_ASSERT_FALSE(zk_test_exists(fixture_path("log-20.superseded")));
+    CU_ASSERT_TRUE(zk_test_exists(fixture_path("log-40.superseded")));
+}
+
+static void replaced_files_of_another_server_have_no_limit_of_size(void)
+{
+    migrate(2);
+    receive_snapshot();
+    purge_above_the_limit();
+    CU_ASSERT_TRUE(zk_test_exists(fixture_path("log-10.superseded")));
 }
 
 static const zk_test_t tests[] = {
@@ -186,6 +314,18 @@ static const zk_test_t tests[] = {
     {"the first day after a migration needs no room", the_first_day_after_a_migration_needs_no_room},
     {"superseded files count, and go with the first snapshot", superseded_files_count_and_go_with_the_first_snapshot},
     {"the number of files is limited", the_number_of_files_is_limited},
+    {"the history takes at most a gibibyte of an empty disk", the_history_takes_at_most_a_gibibyte_of_an_empty_disk},
+    {"the history stays out of the last quarter of a disk", the_history_stays_out_of_the_last_quarter_of_a_disk},
+    {"a large disk that is three quarters full keeps a history",
+     a_large_disk_that_is_three_quarters_full_keeps_a_history},
+    {"the limits of size do not remove the files of another server",
+     the_limits_of_size_do_not_remove_the_files_of_another_server},
+    {"the snapshot of a restore does not suspend the limits", the_snapshot_of_a_restore_does_not_suspend_the_limits},
+    {"the replaced history gives way from the oldest file", the_replaced_history_gives_way_from_the_oldest_file},
+    {"the newest replaced files stay without room", the_newest_replaced_files_stay_without_room},
+    {"the replaced history goes before the later one", the_replaced_history_goes_before_the_later_one},
+    {"the replaced history has the limits of size", the_replaced_history_has_the_limits_of_size},
+    {"replaced files of another server have no limit of size", replaced_files_of_another_server_have_no_limit_of_size},
     {NULL, NULL}};
 
 ZK_TEST_SUITE(suite_spared, "store/spared", tests, setup, fixture_close);

@@ -6,6 +6,7 @@
 #include "lib/servers.h"
 #include "lib/texts.h"
 #include "lib/zk_test.h"
+#include "wire/codec.h"
 
 #define LINE(sid, host) "server." sid "=" host ":2888:3888:participant;0.0.0.0:2181\n"
 #define TWO LINE("1", "a") LINE("2", "b")
@@ -247,6 +248,45 @@ static void json_has_a_field_for_each_column(void)
         "{\"id\":2,\"address\":\"b:2181\",\"voter\":true,\"mode\":null,\"reason\":\"unreachable: no route\"}\n");
 }
 
+/* Responds for three members.  The last one runs a release that does not send its history. */
+static int32_t respond(void *baton, int32_t opcode, const zk_record_desc_t *desc, const void *record,
+                       const zk_record_desc_t *reply_desc, void *reply, zk_arena_t *arena)
+{
+    static const int64_t history_ms[] = {INT64_C(71) * 3600 * 1000, 47 * 3600 * 1000};
+    const zk_health_answer_t report = {.srvr = zk_str("Zxid: 0x1\nMode: follower\n")};
+    zk_survey_part_t *parts = zk_arena_calloc(arena, 3, sizeof(*parts));
+
+    (void)baton, (void)opcode, (void)desc, (void)record, (void)reply_desc;
+    for (int i = 0; i < 3; i++) {
+        zk_buffer_t bytes = ZK_BUFFER_INIT;
+
+        zk_record_encode(&zk_record_health_answer, &report, &bytes);
+        if (i < 2)
+            zk_write_long(&bytes, history_ms[i]);
+        parts[i].sid = i + 1;
+        parts[i].answer = zk_str_n(apr_pmemdup(zk_test_pool(), zk_buffer_bytes(&bytes), zk_buffer_size(&bytes)),
+                                   zk_buffer_size(&bytes));
+        zk_buffer_free(&bytes);
+    }
+    ((zk_survey_response_t *)reply)->parts = (zk_survey_part_vector_t){3, parts};
+    return ZK_CODE_OK;
+}
+
+static void the_table_shows_the_history_of_members_that_report_it(void)
+{
+    const zk_survey_asker_t asker = {.call = respond, .arena = zk_arena_create()};
+    zk_buffer_t out = ZK_BUFFER_INIT;
+    const char *table;
+
+    CU_ASSERT_EQUAL(zk_health_query(health, &asker, ZK_SURVEY_HEALTH), ZK_CODE_OK);
+    CU_ASSERT_PTR_NOT_NULL(health->members[2].report);
+    zk_health_print_members(health, true, &out);
+    table = zk_test_take_buffer(&out);
+    CU_ASSERT(strstr(table, "  history\n1 ") != NULL && strstr(table, "  2 d\n2 ") != NULL);
+    CU_ASSERT(strstr(table, "  47 h\n3 ") != NULL && strstr(table, "  ?\n") != NULL);
+    zk_arena_destroy(asker.arena);
+}
+
 #define FOR_3 "for server 3, the server list gives Curator clients "
 
 static void unusable_client_addresses_are_reported(void)
@@ -287,6 +327,7 @@ static const zk_test_t tests[] = {
     {"server lists are compared without client ports", server_lists_are_compared_without_client_ports},
     {"the table shows lag drain and missing members", the_table_shows_lag_drain_and_missing_members},
     {"json has a field for each column", json_has_a_field_for_each_column},
+    {"the table shows the history of members that report it", the_table_shows_the_history_of_members_that_report_it},
     {NULL, NULL}};
 
 ZK_TEST_SUITE(suite_health, "survey/health", tests, setup, NULL);

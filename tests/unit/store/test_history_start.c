@@ -1,0 +1,58 @@
+/* test_history_start.c -- tests how far back the files of a data directory are said to reach. */
+#include "store_fixture.h"
+
+#include <apr_file_io.h>
+
+#include "store/history_start.h"
+
+#define EPOCH_2 (INT64_C(2) << 32)
+
+/* Write a snapshot whose time is ZXID seconds after 1970. */
+static void write_snapshot(int zxid)
+{
+    fixture_write_snapshot(fixture_store(), zxid, 1, zxid);
+    apr_file_mtime_set(fixture_path(apr_psprintf(zk_test_pool(), "snapshot.%x", (unsigned)zxid)),
+                       apr_time_from_sec(zxid), zk_test_pool());
+}
+
+static int64_t start_ms(void)
+{
+    return zk_store_history_start_ms(fixture_store(), zk_test_pool());
+}
+
+static void the_history_starts_at_the_oldest_snapshot_that_the_logs_continue(void)
+{
+    for (int zxid = 10; zxid <= 40; zxid += 10)
+        write_snapshot(zxid);
+    CU_ASSERT_EQUAL(start_ms(), 40000);
+    fixture_write_log(fixture_store(), 25, 45);
+    CU_ASSERT_EQUAL(start_ms(), 30000);
+    fixture_write_log(fixture_store(), 21, 24);
+    CU_ASSERT_EQUAL(start_ms(), 20000);
+    fixture_write_log(fixture_store(), 1, 20);
+    CU_ASSERT_EQUAL(start_ms(), 10000);
+}
+
+static void a_new_epoch_continues_only_the_last_snapshot_before_it(void)
+{
+    write_snapshot(10);
+    write_snapshot(20);
+    fixture_write_log(fixture_store(), EPOCH_2 + 1, EPOCH_2 + 5);
+    fixture_write_snapshot(fixture_store(), EPOCH_2 + 3, 1, EPOCH_2 + 3);
+    CU_ASSERT_EQUAL(start_ms(), 20000);
+}
+
+static void without_a_snapshot_the_start_is_unknown(void)
+{
+    fixture_write_log(fixture_store(), 1, 5);
+    CU_ASSERT_EQUAL(start_ms(), -1);
+}
+
+static const zk_test_t tests[] = {
+    {"the history starts at the oldest snapshot that the logs continue",
+     the_history_starts_at_the_oldest_snapshot_that_the_logs_continue},
+    {"a new epoch continues only the last snapshot before it", a_new_epoch_continues_only_the_last_snapshot_before_it},
+    {"without a snapshot the start is unknown", without_a_snapshot_the_start_is_unknown},
+    {NULL, NULL}};
+
+ZK_TEST_SUITE(suite_history_start, "store/history_start", tests, NULL, fixture_close);
