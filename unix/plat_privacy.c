@@ -1,4 +1,4 @@
-/* plat_privacy.c -- makes a copy as private as its source, on POSIX systems.
+/* plat_privacy.c -- makes new data directories private, and a copy as private as its source, on POSIX systems.
  *
  * Who can read a source depends on its mode and on every folder above it: most data directories are closed, with files
  * of mode 644 inside.  Folders that also hold the copy protect both, and are left out.
@@ -7,7 +7,9 @@
  * its source, for it is created closed and opened afterwards. */
 #include "base/plat.h"
 
+#include <errno.h>
 #include <fcntl.h>
+#include <libgen.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -157,6 +159,19 @@ void plat_copy_restrict(const char *path, const char *source, apr_pool_t *scratc
             (void)fchmod(descriptor, mode);
     }
     close(descriptor);
+}
+
+/* A later chmod could drop the inherited setgid bit, by which a volume gives new files its group. */
+apr_status_t plat_folder_make_for_data(const char *path, apr_pool_t *scratch)
+{
+    apr_status_t rv = plat_owner_make_directories(dirname(apr_pstrdup(scratch, path)), scratch);
+
+    if (rv != APR_SUCCESS)
+        return rv;
+    if (mkdir(path, S_IRWXU | S_IRWXG) != 0)
+        return errno == EEXIST ? APR_SUCCESS : APR_FROM_OS_ERROR(errno);
+    plat_owner_inherit(path, scratch);
+    return APR_SUCCESS;
 }
 
 void plat_folder_take_rights(const char *path, const char *old)

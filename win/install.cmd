@@ -1,7 +1,8 @@
 @echo off
 rem install.cmd DIRECTORY -- builds Paddock with build.cmd, and installs it into DIRECTORY with the layout of the zip.
 rem
-rem It copies the files as the installer does: edited files are kept, and running binaries are replaced.
+rem It works as the installer does: other users lose write access before the first file is copied, edited files are kept,
+rem and running binaries are replaced.
 setlocal
 set "CODE=1"
 for %%D in ("%~f1\.") do set "DEST=%%~fD"
@@ -16,10 +17,14 @@ if exist "%DEST%\uninstall.exe" goto installer
 call win\build.cmd stage
 if errorlevel 1 goto end
 rem A backslash before the closing quote, as in "E:\", would escape it.
+build\stage\bin\zkserver.exe protect --home "%DEST%\."
+if not "%ERRORLEVEL%"=="0" goto denied
 build\bin\zksetup.exe place build\stage "%DEST%\."
 if not "%ERRORLEVEL%"=="0" goto denied
 if not exist "%DEST%\conf\zoo.cfg" build\bin\zksetup.exe configure "%DEST%\." 2181 data
 if not "%ERRORLEVEL%"=="0" goto denied
+"%DEST%\bin\zkserver.exe" protect "%DEST%\conf\zoo.cfg"
+if not "%ERRORLEVEL%"=="0" goto unprotected
 
 echo.
 echo Paddock is installed in "%DEST%". Its configuration is conf\zoo.cfg.
@@ -49,6 +54,10 @@ goto end
 
 :denied
 echo Cannot install into "%DEST%". If access is denied, use an administrator's prompt. 1>&2
+goto end
+
+:unprotected
+echo The files are in "%DEST%", but not all permissions are set. Fix the cause above, and run this command again. 1>&2
 goto end
 
 :usage

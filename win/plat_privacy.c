@@ -1,4 +1,4 @@
-/* plat_privacy.c -- makes copies private, on Windows.
+/* plat_privacy.c -- makes new data directories and copies private, on Windows.
  *
  * A copy is never open to a crowd, whatever its source is.  In a folder that is closed it inherits, because the account
  * of a service depends on that; but a source that has rights of its own passes them on.  What came from a server is
@@ -81,6 +81,11 @@ void plat_copy_restrict(const char *path, const char *source, apr_pool_t *scratc
         return;
     plat_acl_close(&acl, PLAT_RIGHTS_PRIVATE);
     (void)plat_acl_write(&acl, NULL);
+}
+
+apr_status_t plat_folder_make_for_data(const char *path, apr_pool_t *scratch)
+{
+    return plat_rights_make_folder(path, PLAT_RIGHTS_PRIVATE, scratch);
 }
 
 void plat_folder_take_rights(const char *path, const char *old)

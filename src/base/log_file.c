@@ -47,11 +47,13 @@ static apr_status_t move(const char *from, const char *to, zk_note_t *note)
     return rv == APR_SUCCESS ? rv : zk_note(note, rv, "cannot rename '%s' to '%s'", from, to);
 }
 
-/* Create PATH, if it is missing, as private as SOURCE. */
+/* Create PATH, if it is missing, as private as SOURCE; without that, only for this user. */
 static void create(const char *path, const char *source, apr_pool_t *scratch)
 {
     apr_file_t *file;
 
+    if (!zk_file_exists(source, scratch))
+        source = NULL;
     if (plat_copy_create(&file, path, APR_FOPEN_EXCL, source, scratch) == APR_SUCCESS)
         (void)apr_file_close(file);
 }

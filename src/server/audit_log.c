@@ -28,6 +28,7 @@
 #include "base/log_output.h"
 #include "base/log_settings.h"
 #include "base/plat.h"
+#include "store/datadir.h"
 
 enum {
     STALL_MS_MAX = 2000, /* at the end of the process */
@@ -38,7 +39,7 @@ enum {
 
 struct zk_audit_log {
     const char *path;
-    const char *data_dir; /* lines have its paths and ACLs, so the file is as private */
+    const char *version_dir; /* lines have its paths and ACLs, so the file is as private */
     int64_t bytes_max;
     int kept;
     bool is_json;
@@ -99,7 +100,7 @@ static apr_status_t write_file(zk_audit_log_t *log, const char *bytes, size_t si
     bool must_reopen = atomic_exchange(&log->must_reopen, false);
 
     if (log->file == NULL) {
-        if (zk_log_file_open_private(&log->file, log->path, log->data_dir, log->bytes_max, log->kept,
+        if (zk_log_file_open_private(&log->file, log->path, log->version_dir, log->bytes_max, log->kept,
                                      log->pool, NULL) == APR_SUCCESS)
             zk_info("The audit log is written to '%s'", log->path);
     } else if (must_reopen) {
@@ -175,7 +176,7 @@ static void use_stdout(zk_audit_log_t *log)
 static apr_status_t start_thread(zk_audit_log_t *log, const zk_config_t *config, zk_note_t *note)
 {
     log->path = apr_pstrdup(log->pool, config->audit_file);
-    log->data_dir = apr_pstrdup(log->pool, config->data_dir_absolute);
+    log->version_dir = apr_pstrcat(log->pool, config->data_dir_absolute, "/" ZK_STORE_VERSION_DIR, NULL);
     log->bytes_max = (int64_t)config->audit_file_mb << 20;
     log->kept = config->audit_old_files;
     log->is_json = strcmp(config->audit_format, "json") == 0;

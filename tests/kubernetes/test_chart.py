@@ -17,6 +17,7 @@ from harness.waiting import let_pass, wait_for, wait_for_value
 from kubernetes.cluster import CHART, Cluster
 from kubernetes.release import SET, Release, Secret
 from promises.tables import RELEASE
+from security.installed_files import assert_files, store_secrets
 
 pytestmark = [pytest.mark.long, pytest.mark.root, pytest.mark.timeout(3600)]
 FOUNDS = 'this server founds the ensemble'
@@ -163,6 +164,12 @@ def test_an_update_waits_while_a_pod_is_down(release):
     release.settle(3)
     assert re.search('^not ok to stop.*^ok to stop', release.take_hooks()[2], re.M | re.S)
     release.check(load)
+
+
+def test_only_the_fs_group_reads_the_data_on_a_volume(release):
+    install(release, 1)
+    store_secrets(lambda *words: release[0].execute('zkcli', *words))
+    assert_files('chart', release[0].volumes['data'])
 
 
 def test_helm_scales_after_kubectl(release):

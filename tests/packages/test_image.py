@@ -21,6 +21,7 @@ from harness.processes import run
 from harness.server import FOLLOWER, LEADER, four_letter
 from harness.waiting import wait_for, wait_for_value
 from packages.containers import Container, Image, volume
+from security.installed_files import assert_files, store_secrets
 
 pytestmark = [pytest.mark.packages, pytest.mark.root]
 
@@ -220,6 +221,12 @@ def test_without_variables_it_serves_as_the_official_one_does(container):
     assert zoo.stop() == 0
     assert 'Exiting normally' in zoo.log() and not re.search(r'WARN +\[main:(config|zkserver)', zoo.log())
     assert Client(zoo.start()).get('/a') == b'x' and warnings_of(zoo.log()) == []
+
+
+def test_other_accounts_of_the_host_read_no_data_on_the_volumes(container):
+    zoo = container().start()
+    store_secrets(lambda *words: zoo.exec('zkCli.sh', *words))
+    assert_files('image', zoo.mounts['/data'], zoo.mounts['/datalog'])
 
 
 def test_any_user_runs_it_on_a_read_only_root_and_other_variables_count(container):

@@ -4,6 +4,8 @@ import shutil
 
 import pytest
 
+from security.installed_files import assert_files, store_secrets
+
 pytestmark = [pytest.mark.packages, pytest.mark.root]
 
 HOME = '/opt/paddock'
@@ -108,6 +110,12 @@ def test_the_server_runs_where_systemd_refuses_the_newer_system_calls(machine):
     machine.write(UNITS + '/paddock.service.d/old.conf', AS_IN_239)
     machine.run(f'systemctl daemon-reload && {SERVER} start')
     cli(machine, 'create /a')
+
+
+def test_other_accounts_read_no_data(machine):
+    machine.run(f'{SERVER} install && {SERVER} start')
+    store_secrets(lambda *words: cli(machine, ' '.join(words)))
+    assert_files('install', machine.path('/srv/data'), machine.path('/opt/one/conf'))
 
 
 def test_nothing_is_installed_that_would_not_start(machine):

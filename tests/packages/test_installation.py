@@ -6,6 +6,7 @@ import pytest
 
 from packages.machine import CONFIG
 from packages.scheduled import BACKUPS, enable_timer, timer_state
+from security.installed_files import assert_files, store_secrets
 
 pytestmark = [pytest.mark.packages, pytest.mark.root]
 
@@ -41,6 +42,11 @@ def test_an_installation_starts_the_service_as_a_user_of_its_own(machine):
     limits = machine.says('cat /proc/1/limits /proc/%s/limits' % machine.shows('MainPID'))
     managers, ours = map(int, re.findall(r'Max open files\s+\d+\s+(\d+)', limits))
     assert min(65536, managers) <= ours <= 65536
+
+
+def test_other_accounts_read_no_data(machine):
+    store_secrets(lambda *words: machine.cli(' '.join(words)))
+    assert_files('deb', machine.path(DATA), machine.path('/etc/paddock'))
 
 
 def test_an_upgrade_keeps_data_and_changed_configuration(machine):

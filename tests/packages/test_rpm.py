@@ -9,6 +9,7 @@ from harness import cleanup, options
 from harness.processes import environment, run
 from packages.machine import CONFIG
 from packages.scheduled import BACKUPS, enable_timer, timer_state
+from security.installed_files import PATH, assert_files, store_secrets
 
 pytestmark = [pytest.mark.packages, pytest.mark.needs('rpm', 'rpmbuild')]
 
@@ -52,6 +53,9 @@ def test_an_upgrade_and_a_removal_keep_the_data(booted, rpms):
     assert booted.says(f'ps -o user= -C zkserver && stat -c %U {CONFIG}').split() == ['paddock'] * 2
     assert 'Mode: standalone' in booted.says('zkServer.sh status')
     booted.cli('create /kept from-the-start')
+    store_secrets(lambda *words: booted.cli(' '.join(words)))
+    assert_files('rpm', booted.path('/var/lib/paddock/default'), booted.path('/etc/paddock'))
+    booted.cli('delete ' + PATH)  # the timer's backup has no password
 
     booted.add_to_config('maxClientCnxns=77')
     pid = booted.shows('MainPID')

@@ -26,7 +26,7 @@ ZOOKEEPERS_SAMPLE = {'tickTime': 2000, 'initLimit': 10, 'syncLimit': 5}  # with 
 def table():
     """The cells of each row, by column."""
     lines = Path(__file__).with_name('strangers.txt').read_text().splitlines()
-    rows = [line.rsplit(None, len(COLUMNS)) for line in lines if line and not line.startswith('#')]
+    rows = [line.rsplit(None, len(COLUMNS)) for line in lines if line and not line.startswith(('#', 'files '))]
     assert len({name for name, *_ in rows}) == len(rows), 'a row is repeated'
     return {name: dict(zip(COLUMNS, cells)) for name, *cells in rows}
 

@@ -14,6 +14,7 @@ from harness.client import Client
 from harness.network import free_port, is_listening, listening_on, loopback_addresses
 from harness.processes import environment, run
 from manual.pages import Page
+from security.installed_files import assert_windows_files, store_secrets
 from windows.home import Home
 
 pytestmark = pytest.mark.builds('windows')
@@ -149,6 +150,22 @@ def test_the_installed_build_runs_the_service_and_the_pseudo_cluster_of_the_manu
         (home / 'conf' / name).write_text('dataDir=E:/edited\nclientPort=2191\n')
     assert 'STARTED' in paste(folder, printed_commands(source, 'install', directory + '\\'))
     assert is_listening(2191) and 'edited' in (home / 'conf/zoo1.cfg').read_text()
+
+
+@pytest.mark.parametrize('variables', [{}, {'DACLS_ORDINARY': '1'}], ids=['administrator', 'ordinary user'])
+def test_an_installed_build_is_protected_at_once_and_runs_as_a_service(build, source, lists, folder, variables):
+    use_real(build, source, 'zksetup')
+    run('cmake', f'-DBUILD={build.folder}', f'-DDEST={source}/build/stage', '-P', options.ROOT + '/installer/win/stage.cmake')
+    script(source, 'install', 'E:\\zk1', **variables)
+    found = {path: descriptor.word() for path, descriptor in lists.read('E:\\zk1').items()}
+    assert {'E:\\zk1\\conf\\zoo.cfg', 'E:\\zk1\\data'} <= set(found)
+    assert found == {path: 'none' if re.match(r'E:\\zk1\\(conf|data|logs)', path) else 'read' for path in found}
+    home = Home(folder + '/zk1')
+    home.verb('install')
+    home.verb('start')
+    store_secrets(lambda *words: wine.run(build.cli, '-q', *words))
+    assert lists.faults(['E:\\zk1\\data'], ('*', 'data', 'Paddock')) == {}
+    assert_windows_files('windows-source', lists, {'E': folder}, 'E:\\zk1')
 
 
 def test_only_the_script_that_was_started_asks_for_a_pause(source, stand_in):

@@ -8,9 +8,10 @@ import pytest
 
 from harness import processes, wine
 from harness.network import free_port
+from security.installed_files import assert_windows_files, store_secrets
 from windows import rights
-from windows.home import wait_until_serving
-from windows.setups import SERVICES, has_key, write
+from windows.home import Window, wait_until_serving
+from windows.setups import SERVICES, assert_kept, has_key, write
 
 pytestmark = pytest.mark.builds('windows')
 
@@ -27,6 +28,10 @@ def server(home, *words, **more):
     return wine.run(home.path / 'bin/zkserver.exe', *words, **more)
 
 
+def store_secrets_at(port, cli):
+    store_secrets(lambda *words: wine.run(cli, '-q', '-server', f'127.0.0.1:{port}', *words))
+
+
 def installed_rules(home, *services):
     return ((home + '\\conf*', 'conf', *services), (home + '\\logs*', 'conf', *services),
             (home + '\\bin*', 'programs', *services), (home, 'programs', *services), (home + '\\*', 'programs'))
@@ -36,7 +41,7 @@ def installed_rules(home, *services):
 
 @pytest.mark.long
 @pytest.mark.parametrize('way', ['setup', 'package'])
-def test_an_installer_leaves_the_rights_of_the_manual(lists, setups, way):
+def test_an_installer_leaves_the_rights_of_the_manual(build, lists, setups, folder, way):
     port = free_port()
     if way == 'setup':
         setups.install(f'/PORT={port}', '/D=E:\\apps\\Paddock')
@@ -47,10 +52,12 @@ def test_an_installer_leaves_the_rights_of_the_manual(lists, setups, way):
                         ('E:\\apps', 'programs'), (OF_SERVICES + '\\data\\version-2\\log.1', 'data', 'Paddock'),
                         (OF_SERVICES + '\\data*', 'data', 'Paddock'), (OF_SERVICES, 'programs')) == {}
     assert warnings(setups.told()) == []
+    store_secrets_at(port, build.cli)
+    assert_windows_files('windows-installer', lists, {'C': setups.c, 'E': folder}, 'E:\\apps', OF_SERVICES)
 
 
 @pytest.mark.long
-def test_the_archive_is_closed_by_the_first_start(lists, installers, folder):
+def test_the_archive_is_closed_by_the_first_start(build, lists, installers, folder):
     zipfile.ZipFile(installers.archive).extractall(folder)
     home, port = Path(folder, installers.archive.stem).rename(Path(folder, 'zk')), free_port()
     (home / 'conf/zoo.cfg').write_text(f'dataDir=E:/var/zk\nclientPort={port}\nadmin.enableServer=false\n')
@@ -60,6 +67,47 @@ def test_the_archive_is_closed_by_the_first_start(lists, installers, folder):
     write(port, '/secret')
     assert lists.faults(['E:\\zk', 'E:\\var'], ('E:\\zk\\logs\\*.out', 'conf'), ('E:\\zk\\logs', 'conf'), *rules,
                         ('E:\\var\\zk*', 'data'), ('E:\\var', 'programs')) == {}
+    store_secrets_at(port, build.cli)
+    assert_windows_files('windows-zip', lists, {'E': folder}, 'E:\\zk', 'E:\\var')
+
+
+def test_a_server_in_a_console_closes_its_data_in_a_shared_folder_and_a_later_service_gets_it(build, lists, unpack, folder):
+    one = unpack('zk', 'One').write_config(data='E:/shared')
+    Path(folder, 'shared').mkdir()
+    Path(folder, 'shared/letter.txt').touch()
+    window = Window(one.path / 'bin/zkserver.exe', one.on_drive('conf\\zoo.cfg')).serving(one.port)
+    store_secrets_at(one.port, build.cli)
+    assert_windows_files('windows-console', lists, {'E': folder}, 'E:\\zk', 'E:\\shared')
+    assert lists.faults(['E:\\shared\\version-2'], ('*', 'data')) == {}
+    window.interrupt()
+    server(one, 'install', '-n', 'One')
+    assert lists.faults(['E:\\shared\\version-2'], ('*', 'data', 'One')) == {}
+    server(one, 'start')
+    write(one.port, '/by-the-service')
+
+
+def test_recover_and_import_close_what_they_create_and_a_later_service_gets_it(build, lists, unpack, folder):
+    one = unpack('zk', 'One').write_config(data='E:/data')
+    server(one, 'start')
+    write(one.port, '/kept')
+    wine.run(build.tool, 'import', '--from', f'127.0.0.1:{one.port}', '--to', 'E:\\imported')
+    server(one, 'stop')
+    for name in 'members', 'existing':
+        Path(folder, name).mkdir()
+    for words in ('E:\\recovered',), ('E:\\members', '--ids', '1,2'), ('E:\\existing',):
+        wine.run(build.tool, 'recover', '--to', *words, 'E:\\data')
+    created = ['E:\\' + name for name in ('imported', 'recovered', 'members\\1', 'members\\2', 'existing\\version-2')]
+    assert lists.faults(created, ('*', 'data')) == {}
+    existing = lists.read('E:\\existing', 'E:\\members')
+    assert 'none' not in (existing['E:\\existing'].word(), existing['E:\\members'].word())
+    assert 'D:P' in existing['E:\\existing\\version-2'].text, 'it would inherit again after a change of its parent'
+    for name in 'imported', 'recovered':
+        one.write_config(data='E:/' + name)
+        server(one, 'install', '-n', 'One')
+        assert lists.faults(['E:\\' + name], ('*', 'data', 'One')) == {}
+        server(one, 'start')
+        assert_kept(one.port, '/kept')
+        server(one, 'uninstall')
 
 
 def test_a_service_gets_every_path_of_its_configuration_and_loses_it_again(lists, unpack, folder):

@@ -65,19 +65,31 @@ typedef struct status_search {
 
 /* ---- client port ---- */
 
-/* INSTANCE as its ports file describes it, if this account may not read its zoo.cfg; otherwise INSTANCE itself. */
+static bool is_denied(const char *path, apr_pool_t *pool)
+{
+    char *text;
+    apr_status_t rv = zk_file_read(&text, NULL, path, 1, pool, NULL);
+
+    return APR_STATUS_IS_EACCES(rv);
+}
+
+/* INSTANCE as its ports file describes it, if this account may not read its zoo.cfg, or the myid that selects the
+ * client port in the server list; otherwise INSTANCE itself. */
 static const zk_instance_t *readable(const zk_instance_t *instance)
 {
+    apr_pool_t *pool = instance->pool;
+    bool lacks_config = instance->unreadable.text[0] != '\0' && is_denied(instance->config_file, pool);
+    bool lacks_id = instance->data_dir != NULL && instance->survey.config->client_port < 0 &&
+                    is_denied(apr_pstrcat(pool, instance->data_dir, "/myid", NULL), pool);
     const zk_instance_t *published;
-    char *text;
-    apr_status_t rv = instance->unreadable.text[0] != '\0'
-                          ? zk_file_read(&text, NULL, instance->config_file, 1, instance->pool, NULL)
-                          : APR_SUCCESS;
 
-    if (!APR_STATUS_IS_EACCES(rv))
+    if (!lacks_config && !lacks_id)
         return instance;
-    published = zk_instance_at(zk_ports_file_path(instance->config_file, instance->pool), instance->pool);
-    return published->data_dir != NULL ? published : instance;
+    published = zk_instance_at(zk_ports_file_path(instance->config_file, pool), pool);
+    if (published->data_dir == NULL)
+        return instance;
+    /* A secure port needs the TLS settings of zoo.cfg. */
+    return lacks_config || published->survey.config->client_port >= 0 ? published : instance;
 }
 
 static void say(FILE *tell, const char *line)

@@ -12,7 +12,9 @@
 #include "base/file.h"
 #include "base/file_in_use.h"
 #include "base/plat.h"
+#include "base/plat_folder.h"
 #include "base/plat_owner.h"
+#include "base/plat_rights.h"
 #include "history/save.h"
 #include "store/datadir.h"
 #include "zktool/restore/new_epoch.h"
@@ -111,6 +113,8 @@ apr_status_t zk_new_dirs_take(zk_new_dirs_t *dirs, zk_note_t *note)
         rv = apr_dir_make(dirs->to, APR_FPROT_OS_DEFAULT, pool);
         dirs->made_dir = rv == APR_SUCCESS;
         plat_owner_inherit(dirs->to, pool);
+        if (dirs->made_dir && plat_rights_are_ours()) /* drops what all users have inherited from the drive */
+            plat_copy_restrict(dirs->to, dirs->to, pool);
         return rv == APR_SUCCESS ? rv : zk_note(note, rv, "cannot create '%s'", dirs->to);
     }
     if (*names != NULL && strcmp(*names, "lost+found") == 0)
@@ -145,12 +149,34 @@ static apr_status_t write_text(const char *path, const char *text, apr_pool_t *p
     return zk_file_write(path, zk_str(text), ZK_FILE_EXCLUSIVE, pool, note);
 }
 
-static apr_status_t make_dir(const char *dir, apr_pool_t *pool, zk_note_t *note)
+/* Make the new DIR durable; RV is the result of creating it. */
+static apr_status_t sync_new_dir(apr_status_t rv, const char *dir, apr_pool_t *pool, zk_note_t *note)
 {
-    apr_status_t rv = plat_owner_make_directories(dir, pool);
-
     zk_dir_sync_parents(dir, pool);
     return rv == APR_SUCCESS ? rv : zk_note(note, rv, "cannot create '%s'", dir);
+}
+
+/* Create the data directory of the server at PLACE.  On POSIX systems it stays open: `status` needs myid. */
+static apr_status_t make_data_dir(const zk_new_dirs_t *dirs, int place, zk_note_t *note)
+{
+    apr_pool_t *pool = dirs->tool->pool;
+    const char *dir = path_of(dirs, place, "");
+
+    return sync_new_dir(plat_rights_make_folder(dir, PLAT_RIGHTS_PRIVATE, pool), dir, pool, note);
+}
+
+/* Create DIR, the version-2 in PARENT, for the readers of SOURCE at most.  PARENT may be temporary, so it inherits its
+ * permissions: on Windows, DIR then has the right ones after its move. */
+static apr_status_t make_version_dir(const char *dir, const char *parent, const char *source, apr_pool_t *pool,
+                                     zk_note_t *note)
+{
+    apr_status_t rv = plat_owner_make_directories(parent, pool);
+
+    if (rv == APR_SUCCESS)
+        rv = plat_folder_make_for_data(dir, pool);
+    if (rv == APR_SUCCESS)
+        plat_copy_restrict(dir, source, pool);
+    return sync_new_dir(rv, dir, pool, note);
 }
 
 apr_status_t zk_new_dirs_block(zk_new_dirs_t *dirs, zk_note_t *note)
@@ -159,7 +185,7 @@ apr_status_t zk_new_dirs_block(zk_new_dirs_t *dirs, zk_note_t *note)
 
     dirs->is_blocked = true;
     for (int i = 0; rv == APR_SUCCESS && i < servers_count(dirs); i++) {
-        rv = make_dir(path_of(dirs, i, ""), dirs->tool->pool, note);
+        rv = make_data_dir(dirs, i, note);
         if (rv == APR_SUCCESS)
             rv = write_text(path_of(dirs, i, "/" ZK_STORE_VERSION_DIR),
                             "zktool has not finished this directory. If it has ended, remove the directory.\n",
@@ -186,11 +212,11 @@ apr_status_t zk_new_dirs_write(zk_new_dirs_t *dirs, zk_past_t *past, int64_t epo
         zk_store_t *store;
 
         zk_store_describe(&store, &options, pool);
-        rv = make_dir(zk_store_snapshot_dir(store), pool, note);
-        if (rv != APR_SUCCESS)
-            break;
-        plat_copy_restrict(zk_store_snapshot_dir(store), source, pool);
-        rv = zk_past_restore(past, store, epoch, &dirs->snapshot, pool, note);
+        rv = make_data_dir(dirs, i, note);
+        if (rv == APR_SUCCESS)
+            rv = make_version_dir(zk_store_snapshot_dir(store), options.data_dir, source, pool, note);
+        if (rv == APR_SUCCESS)
+            rv = zk_past_restore(past, store, epoch, &dirs->snapshot, pool, note);
         if (rv == APR_SUCCESS && dirs->ids_count > 0)
             rv = write_text(path_of(dirs, i, "/myid"), apr_psprintf(pool, "%d\n", dirs->id_list[i]), pool, note);
     }

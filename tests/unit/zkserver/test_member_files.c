@@ -3,7 +3,10 @@
 #include "zkserver/join/member_files.h"
 
 #include <string.h>
+#include <apr_file_io.h>
 
+#include "base/file.h"
+#include "base/plat_rights.h"
 #include "lib/servers.h"
 #include "lib/texts.h"
 #include "lib/zk_test.h"
@@ -49,6 +52,19 @@ static void only_the_block_is_replaced(void)
     write_config("a=2\n");
     CU_ASSERT_STRING_EQUAL(zk_test_read_text(zk_test_path("conf/zoo.cfg")),
                            "# mine\ndataDir=/x\n" MARK "a=2\n" END);
+}
+
+static void the_ports_are_published_if_other_accounts_cannot_read_myid(void)
+{
+    const char *file = zk_test_path("zoo.cfg"), *data = zk_test_path("data");
+    apr_pool_t *pool = zk_test_pool();
+    zk_note_t note;
+
+    zk_test_write_text(file, "");
+    (void)apr_file_perms_set(file, APR_FPROT_UREAD | APR_FPROT_UWRITE | APR_FPROT_GREAD | APR_FPROT_WREAD);
+    CU_ASSERT_EQUAL(zk_verb_make_data_directory(data, pool, &note), APR_SUCCESS);
+    CU_ASSERT_EQUAL(zk_member_write_config(file, "a=1\n", data, false, pool, &note), APR_SUCCESS);
+    CU_ASSERT_EQUAL(zk_file_exists(zk_test_path("zoo.cfg.ports"), pool), !plat_rights_are_ours());
 }
 
 static void the_block_repeats_nothing(void)
@@ -148,6 +164,8 @@ static const zk_test_t tests[] = {
     {"lines in and after the block stay", lines_in_and_after_the_block_stay},
     {"a new file has a heading and the lines", a_new_file_has_a_heading_and_the_lines},
     {"only the block is replaced", only_the_block_is_replaced},
+    {"the ports are published if other accounts cannot read myid",
+     the_ports_are_published_if_other_accounts_cannot_read_myid},
     {"the block repeats nothing", the_block_repeats_nothing},
     {"a list that the user wrote is not ours", a_list_that_the_user_wrote_is_not_ours},
     {"a list is written without its version", a_list_is_written_without_its_version},
