@@ -50,14 +50,20 @@ static zk_overflow_entry_t *find_oldest(zk_net_t *net)
     return oldest;
 }
 
+/* Linux connects to a secondary address from the primary one, which only the second check recognizes. */
+static bool is_from_this_machine(zk_net_t *net, apr_socket_t *accepted, const zk_net_address_t *address)
+{
+    return zk_conn_comes_from_here(accepted, address) || zk_socket_remote_is_own(accepted, net->pool);
+}
+
 void zk_overflow_add(zk_net_t *net, apr_socket_t *accepted, const zk_net_address_t *address, uint16_t port)
 {
     int count_max = zk_socket_is_affordable(accepted, ZK_BUDGET_RANK_CLIENT) ? ZK_NET_OVERFLOW_MAX : BORROWED_MAX;
     zk_overflow_entry_t *entry = net->overflow;
     zk_note_t ignored;
 
-    if (net->verify_permit == NULL || !zk_conn_comes_from_here(accepted, address) ||
-        !zk_socket_is_affordable(accepted, ZK_BUDGET_RANK_HTTP)) {
+    if (net->verify_permit == NULL || !zk_socket_is_affordable(accepted, ZK_BUDGET_RANK_HTTP) ||
+        !is_from_this_machine(net, accepted, address)) {
         (void)apr_socket_close(accepted);
         return;
     }

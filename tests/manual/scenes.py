@@ -385,6 +385,8 @@ def security(reader, box):
     standalone(box)
     box.write('password.txt', 'PASSWORD\n')
     assert len(reader.try_mention('zkserver password').strip()) == 32
+    reader.try_mention('zkserver password HOST:PORT | zkcli -server HOST:PORT --auth - backup FILE',
+                       HOST='localhost', PORT=2181, FILE='saved.gz')
     assert SUPERUSER.endswith('=' + reader.type('zktool add-user').strip())
     box.run('zkcli -q get /app', code=14)
 

@@ -130,6 +130,54 @@ def test_it_works_on_a_port_that_has_only_tls(build, ours, authority):
         '--tls-cert', authority.path('client.pem'), 'du')
 
 
+@pytest.mark.root
+@pytest.mark.parametrize('is_full', [False, True], ids=['idle', 'at-the-connection-limit'])
+def test_it_works_on_a_secondary_address(build, ours, is_full):
+    network.enter_new()
+    run('ip', 'link', 'add', 'here', 'type', 'veth', 'peer', 'name', 'there')
+    for address in '10.9.0.1/24', '10.9.0.2/24':
+        run('ip', 'address', 'add', address, 'dev', 'here')
+    run('ip', 'link', 'set', 'here', 'up')
+    server = Server(ours, {**NO_SUPERUSER, 'clientPortAddress': '10.9.0.2', 'maxClientCnxns': '5',
+                           'nio.sessionlessCnxnTimeout': '600000'})
+    server.host = '10.9.0.2'
+    server.start()
+    if is_full:
+        for _ in range(10):
+            assert cleanup.enter(socket.create_connection((server.host, server.port), PATIENCE)).getsockname()[0] == '10.9.0.1'
+    else:
+        zkcli(build, server, 'sessions')
+        assert len(password_of(server)) == 32
+    assert 'is drained' in run(ours, 'drain', '--force', server.config_path).stdout
+
+
+def test_it_works_with_a_relative_data_directory_from_elsewhere(ours, folder):
+    server = Server(ours, NO_SUPERUSER)
+    server.lines = 'dataDir=relative\n'
+    server.start()
+    run(ours, 'log-level', 'debug', server.config_path, cwd=folder)
+    assert 'is drained' in run(ours, 'drain', '--force', server.config_path, cwd=folder).stdout
+
+
+def test_the_configuration_of_another_installation_does_not_act_on_the_server_at_its_port(ours):
+    server, stopped = Server(ours, NO_SUPERUSER).start(), Server(ours, NO_SUPERUSER)
+    stopped.start().stop()
+    stopped.port = server.port
+    for words in ['drain', '--force'], ['handover']:
+        assert 'requires the superuser' in run(ours, *words, stopped.write_config(), code=3).stderr
+    assert 'is drained' not in run(ours, 'health', server.config_path, code=None).stdout
+
+
+def test_the_messages_lead_to_a_backup_after_the_data_directory_was_deleted(build, server, folder):
+    backup = Path(folder, 'backup')
+    shutil.rmtree(shutil.move(server.data_dir, server.data_dir + '-deleted'))  # the server cannot add a file meanwhile
+    assert 'zkserver password | zkcli --auth - backup' in zkcli(build, server, 'backup', backup, code=DENIED).stderr
+    assert 'with an empty version-2' in run(build.server, 'password', server.address, code=1).stderr
+    Path(server.data_dir, 'version-2').mkdir(parents=True)
+    run(build.cli, '-q', '-server', server.address, '--auth', '-', 'backup', backup, input=password_of(server) + '\n')
+    assert run(build.tool, 'get', '/app', backup).stdout == 'hidden\n'
+
+
 def test_a_list_of_servers_leads_to_the_one_that_is_owned(build, ours):
     ensemble = Ensemble([ours] * 3, cfg=NO_SUPERUSER).start()
     with_secret(ensemble[1])
