@@ -170,7 +170,7 @@ def with_a_server(reader, box):
 def admin_port(reader, box):
     standalone(box, SUPERUSER, 'admin.snapshot.enabled=true', 'admin.restore.enabled=true')
     box.repeat('curl -f localhost:8080/readyz')
-    assert '"connections_shed"' in reader.type('curl -s -H "Authorization: digest super:$(')
+    assert '"connections_shed"' in reader.type('echo "Authorization: digest super:$(')
 
 
 @scene('archive.md')
