@@ -50,6 +50,16 @@ bool zk_cli_is_ours(const zk_cli_command_t *command, const zk_arguments_t *argum
            (command->run == zk_cli_run_get_acl && zk_arguments_has(arguments, "R"));
 }
 
+bool zk_cli_is_extension(const zk_cli_command_t *command, const zk_arguments_t *arguments)
+{
+    if (command->run == zk_cli_run_create || command->run == zk_cli_run_set)
+        return zk_arguments_has(arguments, "p") || zk_arguments_has(arguments, "file");
+    if (command->run == zk_cli_run_set_acl)
+        return zk_arguments_has(arguments, "add") || zk_arguments_has(arguments, "remove");
+    return zk_cli_is_ours(command, arguments) || zk_arguments_has(arguments, "json") ||
+           zk_arguments_has(arguments, "at");
+}
+
 bool zk_cli_is_bare(const zk_command_words_t *words, apr_pool_t *scratch)
 {
     zk_arguments_t arguments;

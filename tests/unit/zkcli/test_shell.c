@@ -291,6 +291,20 @@ static void after_the_session_was_closed_commands_print_not_connected(void)
     CU_ASSERT_STRING_EQUAL(zk_test_buffer_text(&shell.out), "printwatches is off\nNot connected\n");
 }
 
+static void without_a_session_only_what_upstream_lacks_fails(void)
+{
+    static const char *const ours[] = {"backup file", "export /a", "get --json /a", "get --at now /a",
+                                       "create -p /a", "set --file - /a", "setAcl --add world:anyone:r /a"};
+    static const char *const upstreams[] = {"create /a", "removewatches /a -p", "reconfig -remove 1"};
+
+    connect_nowhere();
+    zk_client_close(shell.client);
+    for (size_t i = 0; i < sizeof(ours) / sizeof(ours[0]); i++)
+        CU_ASSERT_EQUAL(run(ours[i]), 1);
+    for (size_t i = 0; i < sizeof(upstreams) / sizeof(upstreams[0]); i++)
+        CU_ASSERT_EQUAL(run(upstreams[i]), 0);
+}
+
 static void a_pasted_line_with_typographic_characters_causes_a_hint(void)
 {
     static const struct {
@@ -417,6 +431,7 @@ static const zk_test_t tests[] = {
     {"an unknown command shows the usage and exits 127",
      an_unknown_command_shows_the_usage_and_exits_127},
     {"a whole line in quotes causes a hint", a_whole_line_in_quotes_causes_a_hint},
+    {"without a session only what upstream lacks fails", without_a_session_only_what_upstream_lacks_fails},
     {"after the session was closed commands print Not connected",
      after_the_session_was_closed_commands_print_not_connected},
     {"a pasted line with typographic characters causes a hint",
