@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/utf8.h"
+#include "wire/opcode.h"
 
 static bool is_refused(uint32_t c)
 {
@@ -78,7 +79,7 @@ bool zk_client_path_check(zk_str_t path, bool is_sequential, zk_note_t *note)
     return check_characters(path, is_sequential, note);
 }
 
-zk_str_t zk_client_path_absolute(const char *chroot, zk_str_t path, zk_arena_t *arena)
+static zk_str_t join(const char *chroot, zk_str_t path, zk_arena_t *arena)
 {
     size_t length = strlen(chroot);
     size_t size = zk_str_size(path);
@@ -86,12 +87,27 @@ zk_str_t zk_client_path_absolute(const char *chroot, zk_str_t path, zk_arena_t *
 
     if (length == 0)
         return path;
-    if (size == 1 && path.data[0] == '/')
-        return zk_str_n(chroot, length);
     joined = zk_arena_alloc(arena, length + size);
     memcpy(joined, chroot, length);
     memcpy(joined + length, path.data, size);
     return zk_str_n(joined, length + size);
+}
+
+zk_str_t zk_client_path_absolute(const char *chroot, zk_str_t path, zk_arena_t *arena)
+{
+    return *chroot != '\0' && zk_str_equal_c(path, "/") ? zk_str(chroot) : join(chroot, path, arena);
+}
+
+bool zk_client_flags_are_sequential(int32_t flags)
+{
+    return flags == ZK_CREATE_PERSISTENT_SEQUENTIAL || flags == ZK_CREATE_EPHEMERAL_SEQUENTIAL ||
+           flags == ZK_CREATE_TTL_SEQUENTIAL;
+}
+
+zk_str_t zk_client_path_to_create(const char *chroot, zk_str_t path, int32_t flags, zk_arena_t *arena)
+{
+    return zk_client_flags_are_sequential(flags) ? join(chroot, path, arena)
+                                                 : zk_client_path_absolute(chroot, path, arena);
 }
 
 zk_str_t zk_client_path_relative(const char *chroot, zk_str_t path)

@@ -116,7 +116,8 @@ int32_t zk_client_create_node(zk_client_t *client, zk_str_t path, zk_str_t data,
                               zk_acl_vector_t acl, int32_t flags, int64_t ttl_ms, zk_str_t *created,
                               zk_arena_t *arena)
 {
-    zk_create_ttl_request_t record = {absolute(client, path, arena), data, acl, flags, ttl_ms};
+    zk_create_ttl_request_t record = {zk_client_path_to_create(zk_client_chroot(client), path, flags, arena), data, acl,
+                                      flags, ttl_ms};
     int32_t opcode = flags == ZK_CREATE_TTL || flags == ZK_CREATE_TTL_SEQUENTIAL ? ZK_OP_CREATE_TTL
                      : flags == ZK_CREATE_CONTAINER                              ? ZK_OP_CREATE_CONTAINER
                                                                                  : ZK_OP_CREATE;

@@ -82,7 +82,7 @@ int zk_build_create_record(zhandle_t *zh, zk_buffer_t *body, int type, const cha
 
     if (rc != ZOK)
         return rc;
-    zk_write_str(body, zk_api_request_path(zh, path, &owned));
+    zk_write_str(body, zk_api_request_path_with_mode(zh, path, mode, &owned));
     zk_free(owned);
     zk_write_str(body, zk_build_bytes(data, length));
     zk_build_acl(body, acl);

@@ -39,12 +39,6 @@ void zk_api_request_free(zk_api_request_t *request)
     zk_free(request);
 }
 
-static bool is_sequential(int mode)
-{
-    return mode == ZK_CREATE_PERSISTENT_SEQUENTIAL || mode == ZK_CREATE_EPHEMERAL_SEQUENTIAL ||
-           mode == ZK_CREATE_TTL_SEQUENTIAL;
-}
-
 /* As in ZooKeeper's C library, the server judges the characters beyond ASCII. */
 static bool is_valid_path(const char *path, int mode)
 {
@@ -52,13 +46,13 @@ static bool is_valid_path(const char *path, int mode)
     char *ascii;
     bool is_valid;
 
-    if (zk_client_path_check(zk_str(path), is_sequential(mode), &note))
+    if (zk_client_path_check(zk_str(path), zk_client_flags_are_sequential(mode), &note))
         return true;
     ascii = zk_text_copy(path);
     for (char *at = ascii; *at != '\0'; at++)
         if ((uint8_t)*at >= 0x7f)
             *at = 'x';
-    is_valid = zk_client_path_check(zk_str(ascii), is_sequential(mode), &note);
+    is_valid = zk_client_path_check(zk_str(ascii), zk_client_flags_are_sequential(mode), &note);
     zk_free(ascii);
     return is_valid;
 }
@@ -78,10 +72,11 @@ int zk_api_request_check(zhandle_t *zh, const char *path, int mode)
     return rc;
 }
 
-zk_str_t zk_api_request_path(const zhandle_t *zh, const char *path, char **owned)
+zk_str_t zk_api_request_path_with_mode(const zhandle_t *zh, const char *path, int mode, char **owned)
 {
+    bool is_chroot_itself = strcmp(path, "/") == 0 && !zk_client_flags_are_sequential(mode);
     size_t root = strlen(zh->chroot);
-    size_t rest = strcmp(path, "/") == 0 ? 0 : strlen(path);
+    size_t rest = is_chroot_itself ? 0 : strlen(path);
 
     *owned = NULL;
     if (root == 0 || path == zk_api_config_path)
@@ -91,6 +86,11 @@ zk_str_t zk_api_request_path(const zhandle_t *zh, const char *path, char **owned
     memcpy(*owned + root, path, rest);
     (*owned)[root + rest] = '\0';
     return zk_str(*owned);
+}
+
+zk_str_t zk_api_request_path(const zhandle_t *zh, const char *path, char **owned)
+{
+    return zk_api_request_path_with_mode(zh, path, ZK_CREATE_PERSISTENT, owned);
 }
 
 /* ---- decoding ---- */

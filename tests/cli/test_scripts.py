@@ -198,6 +198,14 @@ def test_parents_are_made_below_a_chroot_that_exists(cli):
     assert quiet(cli, 'ls', cli.root + '/a') == b'b\n'
 
 
+def test_a_sequential_create_stays_inside_the_chroot(cli):
+    command = [cli.program, '-q', '-server', cli.server.address + cli.root, 'create']
+    quiet(cli, 'create', cli.root)
+    assert run(*command, '-s', '/').stdout == '/0000000000\n'
+    assert quiet(cli, 'ls', cli.root) == b'0000000000\n'
+    run(*command, '/', code=NODE_EXISTS)
+
+
 # ---- values ----
 
 @pytest.mark.builds('native', 'windows')

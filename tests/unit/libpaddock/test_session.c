@@ -496,6 +496,31 @@ static void the_chroot_is_added_to_paths_and_removed_from_replies(void)
                     ZBADARGUMENTS);
 }
 
+/* Responds with the requested path and one digit. */
+static script_verdict_t sequential_answers(int32_t opcode, zk_reader_t *request, int32_t *code, zk_buffer_t *body)
+{
+    zk_str_t path = zk_read_str(request);
+    char created[32];
+
+    (void)code;
+    if (opcode != ZK_OP_CREATE)
+        return SCRIPT_ANSWER;
+    snprintf(created, sizeof(created), "%.*s7", (int)path.length, path.data);
+    zk_write_str(body, zk_str(created));
+    return SCRIPT_ANSWER;
+}
+
+static void a_sequential_create_of_the_root_stays_inside_the_chroot(void)
+{
+    char created[32] = "";
+
+    options.handler = sequential_answers;
+    connect_to("/root", 0);
+    CU_ASSERT_EQUAL(
+        zoo_create(zh, "/", "", 0, &ZOO_OPEN_ACL_UNSAFE, ZOO_EPHEMERAL_SEQUENTIAL, created, sizeof(created)), ZOK);
+    CU_ASSERT_STRING_EQUAL(created, "/7");
+}
+
 static void a_reply_that_cannot_be_decoded_is_a_marshalling_error(void)
 {
     char data[8];
@@ -825,6 +850,8 @@ static const zk_test_t tests[] = {
     {"credentials are completed once, and sent again after a reconnect",
      credentials_are_completed_once_and_sent_again_after_a_reconnect},
     {"a refused credential ends the session", a_refused_credential_ends_the_session},
+    {"a sequential create of the root stays inside the chroot",
+     a_sequential_create_of_the_root_stays_inside_the_chroot},
     {"the chroot is added to paths, and removed from replies",
      the_chroot_is_added_to_paths_and_removed_from_replies},
     {"a reply that cannot be decoded is a marshalling error",
