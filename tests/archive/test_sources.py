@@ -286,3 +286,9 @@ def test_a_restore_warns_of_old_data_whose_epoch_it_cannot_read(restored, folder
     Path(folder, 'new/version-2.old').symlink_to('version-2.old')  # unreadable even for root
     warning, = [line for line in tool('recover', '--to', 'new', 'backup').splitlines() if 'warning' in line]
     assert 'version-2.old' in warning and '--above' in warning
+
+
+def test_a_restore_warns_if_it_cannot_record_its_epoch(restored, folder, tool):
+    Path(folder, 'parent/.paddock-restore-epoch').mkdir(parents=True)  # unwritable even for root
+    warning, = [line for line in tool('recover', '--to', 'parent/new', 'backup').splitlines() if 'warning' in line]
+    assert 'epoch is not recorded' in warning and '--above' in warning

@@ -128,7 +128,11 @@ void zk_new_epoch_record(const zk_tool_t *tool, const char *dir, int64_t epoch)
 {
     const char *path = apr_pstrcat(tool->pool, parent_of(dir, tool->pool), "/" RECORD_NAME, NULL);
     const char *text = apr_psprintf(tool->pool, "%" APR_INT64_T_FMT "\n", (apr_int64_t)epoch);
+    zk_note_t note = {""};
 
-    if (epoch < ZK_EXACT_EPOCHS) /* the next restore here may be for another ensemble */
-        (void)zk_file_write(path, zk_str(text), ZK_FILE_PRIVATE, tool->pool, NULL);
+    if (epoch >= ZK_EXACT_EPOCHS) /* the next restore here may be for another ensemble */
+        return;
+    if (zk_file_write(path, zk_str(text), ZK_FILE_PRIVATE, tool->pool, &note) != APR_SUCCESS)
+        fprintf(tool->err, "warning: the new epoch is not recorded: %s; a later restore of this ensemble may repeat "
+                           "zxids, unless you pass --above\n", note.text);
 }

@@ -22,7 +22,7 @@ bool zk_new_epoch_may_be_restore(int64_t from, int64_t to);
 /* The epoch for a restore into DIR.  It also exceeds old data in DIR, and the last restore recorded beside DIR. */
 int64_t zk_new_epoch_choose(const zk_tool_t *tool, const char *dir, int64_t known);
 
-/* Record a finished restore beside DIR, if its parent directory is writable. */
+/* Record a finished restore beside DIR.  Prints a warning if that fails, as when its parent is not writable. */
 void zk_new_epoch_record(const zk_tool_t *tool, const char *dir, int64_t epoch);
 
 #endif
