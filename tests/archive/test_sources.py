@@ -164,6 +164,26 @@ def test_deleted_logs_fail_a_backup_and_are_reported_by_a_recovery(build, tool, 
     tool('backup', 'backup', server.config_path)
 
 
+def test_a_time_after_deleted_logs_yields_no_older_state(build, tool):
+    server = Server(build.server)
+    Client(server.start()).create('/a', b'one')
+    server.stop()
+    offset = server.log_size()
+    server.start().wait_for_log('Snapshot taken', offset)  # that snapshot must not contain the new value
+    Client(server).set('/a', b'two')
+    server.stop()
+    later = time.time_ns() // 10**6
+    assert tool('get', '--at', later, '/a', server.data_dir) == tool('get', '/a', server.data_dir) == 'two\n'
+    logs(server)[-1].unlink()
+    assert 'deleted or truncated' in tool('recover', '--at', later, '--to', 'new', server.data_dir, code=1)
+    assert 'deleted or truncated' in tool('diff', '0x1', later, '/a', server.data_dir, code=2)
+    last_zxid = tool('get', '--at', later, '/a', server.data_dir, code=1).split()[-1]
+    assert tool('get', '--at', last_zxid, '/a', server.data_dir) == 'one\n'
+    assert 'deleted or truncated' in tool('get', '--at', hex(int(last_zxid, 16) + 1), '/a', server.data_dir, code=1)
+    for words in ['get'], ['diff', last_zxid, 'now']:
+        assert 'warning: transaction logs were deleted' in tool(*words, '/a', server.data_dir)
+
+
 def test_undoing_a_restore_needs_the_logs_that_it_moved(build, folder, tool):
     server = Server(build.server, split=True).start()
     Client(server).create('/a')

@@ -162,6 +162,7 @@ int zk_tool_diff(zk_tool_t *tool, const zk_arguments_t *arguments)
     zk_history_t *history;
     zk_note_t note = {""};
     const char *path = arguments->words[2];
+    int64_t logged = -1;
     apr_status_t rv;
     int i;
 
@@ -170,8 +171,10 @@ int zk_tool_diff(zk_tool_t *tool, const zk_arguments_t *arguments)
     rv = zk_tool_take_path(&path, tool->pool, &note);
     if (rv == APR_SUCCESS)
         rv = zk_tool_open_changes(&history, tool, arguments->words + 3, arguments->count - 3, &note);
-    if (rv == APR_SUCCESS)
+    if (rv == APR_SUCCESS) {
+        logged = zk_tool_logged_zxid(history, tool->pool);
         zk_tool_progress_begin(&progress, tool, history);
+    }
     for (i = 0; rv == APR_SUCCESS && i < 2; i++)
         rv = zk_tool_open_past(&pasts[i], history, "", arguments->words[i], path, tool->pool, &note);
     zk_tool_progress_clear(&progress);
@@ -179,5 +182,7 @@ int zk_tool_diff(zk_tool_t *tool, const zk_arguments_t *arguments)
         (void)zk_tool_fail(tool, "diff", rv, &note);
         return ZK_TOOL_INVALID;
     }
+    for (i = 0; i < 2; i++)
+        zk_tool_warn_if_outdated(tool, pasts[i], arguments->words[i], logged);
     return print_differences(tool, pasts[0], pasts[1], path, zk_arguments_has(arguments, "--json"));
 }
