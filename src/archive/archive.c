@@ -9,7 +9,7 @@
  * already archived, the server starts a new log.  The bytes written therefore stay in proportion to the changes.
  *
  * Invariants
- *   1. The number in paddock.archive rises only after the copy of a file was read again.
+ *   1. The number in paddock.archive rises only after the copy of a file was read again, and its directory was synced.
  *   2. The thread uses no memory of others, because it may be blocked in the archive when they end. */
 #include "archive/archive.h"
 
@@ -207,6 +207,19 @@ static apr_status_t carry_out(zk_archive_t *archive, const zk_archive_files_t *f
     return APR_SUCCESS;
 }
 
+/* Make the names of the copies durable.  After a failure the system may have dropped them, and a second sync could
+ * succeed without them, so everything since the last saved progress is copied again. */
+static apr_status_t sync_place(zk_archive_t *archive, zk_note_t *note)
+{
+    apr_status_t rv = plat_dir_sync(archive->place.folder);
+
+    if (rv == APR_SUCCESS)
+        return APR_SUCCESS;
+    archive->plan = zk_archive_plan(archive->place.archived.zxid);
+    archive->active = (zk_archive_copy_t){0};
+    return zk_note(note, rv, "cannot sync directory '%s'", archive->place.folder);
+}
+
 /* Note on the disk, and for purges, what is archived.  Under load that happens once a second rather than after each
  * file, because the log waits for every sync of another file. */
 static apr_status_t save_progress(zk_archive_t *archive, apr_pool_t *scratch, zk_note_t *note)
@@ -217,9 +230,9 @@ static apr_status_t save_progress(zk_archive_t *archive, apr_pool_t *scratch, zk
     archived.zxid = zk_archive_plan_zxid(&archive->plan);
     if (archive->place.folder == NULL || archived.zxid == archive->place.archived.zxid)
         return APR_SUCCESS;
-    (void)plat_dir_sync(
-        archive->place.folder); /* not every mounted folder can; the copies were read already */
-    rv = zk_needed_verify(archive->options.needed, note);
+    rv = sync_place(archive, note);
+    if (rv == APR_SUCCESS)
+        rv = zk_needed_verify(archive->options.needed, note);
     if (rv == APR_SUCCESS)
         rv = zk_store_archived_save(&archived, archive->options.snapshot_dir, scratch, note);
     if (rv != APR_SUCCESS)
@@ -296,7 +309,9 @@ static apr_status_t copy_active_log(zk_archive_t *archive, const zk_archive_file
                                     &archive->is_stopped, scratch, note);
     if (rv != APR_SUCCESS || copy.bytes == 0)
         return rv;
-    (void)plat_dir_sync(archive->place.folder); /* as in save_progress */
+    rv = sync_place(archive, note);
+    if (rv != APR_SUCCESS)
+        return rv;
     advance(zxid, copy.last_zxid);
     atomic_store(&archive->wants_new_log, is_wasteful(&copy, &archive->active));
     archive->active = copy;

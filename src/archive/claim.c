@@ -135,9 +135,10 @@ static apr_status_t add(const claims_t *claims, const char *name, apr_pool_t *po
     const char *path = path_of(claims, name, pool);
     apr_status_t rv = zk_file_write(path, zk_str(text), ZK_FILE_IN_PLACE | ZK_FILE_UNSYNCED, pool, note);
 
-    if (rv == APR_SUCCESS)
-        (void)plat_dir_sync(claims->dir); /* not every mounted folder can */
-    return rv;
+    if (rv != APR_SUCCESS)
+        return rv;
+    rv = plat_dir_sync(claims->dir);
+    return rv == APR_SUCCESS ? rv : zk_note(note, rv, "cannot sync directory '%s'", claims->dir);
 }
 
 /* Has another made a claim since BEFORE was the highest? */
@@ -172,9 +173,12 @@ apr_status_t zk_archive_claim(bool *has_it, const char *folder, const zk_archive
     rv = next_name(&name, &own, &there, who->name, scratch, note);
     if (rv == APR_SUCCESS)
         rv = add(&own, name, scratch, note);
-    if (rv == APR_SUCCESS)
-        rv = add(&there, name, scratch, note);
-    if (rv == APR_SUCCESS)
+    if (rv != APR_SUCCESS)
+        return rv;
+    rv = add(&there, name, scratch, note);
+    if (rv != APR_SUCCESS) /* the next attempt then reuses the name, so claims do not pile up */
+        (void)apr_file_remove(path_of(&there, name, scratch), scratch);
+    else
         rv = list(&after, folder, there.prefix, scratch, note);
     if (rv != APR_SUCCESS)
         return rv;

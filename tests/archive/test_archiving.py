@@ -12,6 +12,7 @@ from archive import mounts
 from harness import cleanup
 from harness.client import Client
 from harness.data_files import files_in, logs, snapshots, write_many, write_until, zxid_of
+from harness.disk import Disk
 from harness.processes import environment, is_suspended, run
 from harness.server import Server
 from harness.waiting import wait_for
@@ -168,6 +169,18 @@ def folders_with(archive, path):
     """The folders of ARCHIVE with a log that has the znode PATH."""
     return sorted({log.parent.name for log in archive.glob('*/log.*.gz')
                    if path.encode() in gzip.decompress(log.read_bytes())})
+
+
+@pytest.mark.builds('native')
+@pytest.mark.parametrize('number', range(1, 7))
+def test_a_failed_sync_of_the_directory_is_reported_and_retried(ours, archive, number):
+    """The first syncs are those of claims, of the first snapshot, and of a copy of the active log."""
+    server = Server(ours, {'archive.dir': archive, 'archive.maxAge': '2s'})
+    Disk(server).fail('dirfail', '/standalone', number)
+    Client(server.start()).create('/written')
+    server.wait_for_log('Cannot archive: cannot sync directory')
+    server.wait_for_log('The archive works again')
+    wait_for(lambda: folders_with(archive, '/written') == ['standalone'], 'the copy of the active log')
 
 
 def test_check_warns_of_a_missing_archive(ours, archive):

@@ -11,6 +11,7 @@
  *   rename  rename fails with EIO
  *   open    creating the file fails with EACCES
  *   dirsync fsync of a directory fails with EINVAL, as on file systems without that call
+ *   dirfail fsync of a directory fails with EIO, but only the call number AFTER
  *
  * ZK_HANG_FILE names a file: while it exists, fdatasync does not return.
  *
@@ -64,10 +65,13 @@ static void load(void)
 /* Whether this call of WHAT on PATH must fail. */
 static int must_fail_path(const char *what, const char *path)
 {
+    long number;
+
     load();
     if (!atomic_load(&loaded) || strcmp(kind, what) != 0 || strstr(path, part) == NULL)
         return 0;
-    return atomic_fetch_add(&seen, 1) + 1 >= after;
+    number = atomic_fetch_add(&seen, 1) + 1;
+    return strcmp(kind, "dirfail") == 0 ? number == after : number >= after;
 }
 
 static int must_fail_fd(const char *what, int fd)
@@ -237,7 +241,7 @@ int fsync(int fd)
         errno = EINVAL;
         return -1;
     }
-    if (must_fail_fd("sync", fd)) {
+    if (must_fail_fd("sync", fd) || (is_directory(fd) && must_fail_fd("dirfail", fd))) {
         errno = EIO;
         return -1;
     }
