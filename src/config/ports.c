@@ -141,7 +141,7 @@ static apr_status_t check_ipv4_only(zk_config_t *config, const own_port_t *ports
                               ZK_PREFER_IPV4_STACK, member->sid, member->addresses[j].host);
     }
     if (config->client_ipv6_loopback)
-        zk_config_say(config, ZK_LOG_INFO, "listenOnIPv6Loopback has no effect because of " ZK_PREFER_IPV4_STACK);
+        zk_config_say(config, ZK_LOG_WARN, "listenOnIPv6Loopback has no effect because of " ZK_PREFER_IPV4_STACK);
     return APR_SUCCESS;
 }
 

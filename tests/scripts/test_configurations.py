@@ -89,6 +89,28 @@ def test_the_check_reports_keys_without_effect_too(home):
     assert "warning: unknown key 'initlimit'" in warnings and "did you mean 'initLimit'?" in warnings
 
 
+def test_the_check_names_each_ignored_setting_once(home):
+    home.configure(lines=['audit.impl.class=Syslog', 'kerberos.other=1', 'flushDelay=5', 'initlimit=5', 'preAllocSize=64'])
+    properties = 'zookeeper.commitProcessor.shutdownTimeout zookeeper.multiRead.maxOps zookeeper.preAllocSize user.timezone'.split()
+    flags = ['-D%s=7' % name for name in (*properties, 'zookeeper.tickTime', 'zookeeper.snapCount', 'java.security.policy')]
+    lines = home.server('--check', home.conf / 'zoo.cfg', SERVER_JVMFLAGS=' '.join(flags)).stderr.splitlines()
+    for name in 'audit.impl.class', 'kerberos.other', 'flushDelay', 'initlimit', 'tickTime', 'java.security.policy', *properties:
+        assert sum(name in line for line in lines) == 1, name
+    assert not any('snapCount' in line for line in lines)
+
+
+@pytest.mark.parametrize('first, appended', [('utf-16', 'ascii'), ('utf-16-le', 'ascii'), ('ascii', 'utf-16-le'), ('utf-8-sig', 'utf-16')])
+@pytest.mark.parametrize('line', ['snapCount=77\r\n', 'snapCount=777\r\n'], ids=['even', 'odd'])
+def test_a_file_with_lines_in_two_encodings_is_rejected(home, first, appended, line):
+    home.configure(lines=['# comment'])
+    path = home.conf / 'zoo.cfg'
+    text = path.read_text()
+    path.write_bytes((text + '# \u6ce8\u91ca\nsuperUser.\u540d=x\n').encode('utf-16'))
+    home.server('--check', path)
+    path.write_bytes(text.encode(first) + line.encode(appended))
+    assert 'save the whole file as UTF-8' in home.server('--check', path, code=2).stderr
+
+
 @pytest.mark.parametrize('encoding, mark, newline', [
     ('utf-8', '\ufeff', '\n'), ('utf-16-le', '\ufeff', '\n'), ('utf-16-be', '\ufeff', '\n'), ('utf-16-le', '', '\n'),
     ('utf-8', '', '\r\n'), ('utf-8', '', '\r')], ids=['mark', 'utf16', 'big-endian', 'bare-utf16', 'crlf', 'cr'])

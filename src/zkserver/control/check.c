@@ -11,6 +11,9 @@
 #include <apr_strings.h>
 
 #include "base/file.h"
+#include "base/mask.h"
+#include "base/pasted.h"
+#include "config/listing.h"
 #include "server/server.h"
 #include "server/settings.h"
 #include "store/datadir.h"
@@ -58,6 +61,51 @@ apr_status_t zk_verb_check_data(const zk_config_t *config, apr_pool_t *pool, zk_
     return rv == APR_SUCCESS ? zk_store_find_lost_logs(store, pool, note) : rv;
 }
 
+/* True if TEXT has NAME, and not only as a part of a longer name. */
+static bool has_name(const char *text, const char *name)
+{
+    for (const char *at = strstr(text, name); at != NULL && *at != '\0'; at = strstr(at + 1, name)) {
+        bool follows_option = at - text >= 2 && memcmp(at - 2, "-D", 2) == 0;
+        bool begins = at == text || follows_option || strchr(ZK_KEYWORD_LETTERS, at[-1]) == NULL;
+
+        if (begins && strspn(at + strlen(name), ZK_KEYWORD_LETTERS) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* A warning names the key of ROW, or else its line or its property. */
+static bool has_caused_warning(const zk_config_t *config, const zk_config_row_t *row, apr_pool_t *pool)
+{
+    const char *source = row->property != NULL ? row->property : apr_psprintf(pool, "in line %d", row->line);
+
+    for (int i = 0; i < config->messages->nelts; i++) {
+        const zk_config_message_t *message = &APR_ARRAY_IDX(config->messages, i, zk_config_message_t);
+
+        if (message->level >= ZK_LOG_WARN && (has_name(message->text, row->key) || has_name(message->text, source)))
+            return true;
+    }
+    return false;
+}
+
+/* Print a note for each line and property of CONFIG that has no effect, unless it has caused a warning. */
+static void print_ignored(const zk_config_t *config, FILE *out, apr_pool_t *pool)
+{
+    const apr_array_header_t *rows = zk_config_list_rows(config, &(zk_config_changes_t){0}, pool);
+
+    for (int i = 0; i < rows->nelts; i++) {
+        const zk_config_row_t *row = &APR_ARRAY_IDX(rows, i, zk_config_row_t);
+        const char *text;
+
+        if (row->effect != ZK_CONFIG_IGNORED || has_caused_warning(config, row, pool))
+            continue;
+        text = row->property != NULL
+                   ? apr_psprintf(pool, "note: -D%s is ignored. %s\n", row->property, row->remark)
+                   : apr_psprintf(pool, "note: key '%s' in line %d is ignored. %s\n", row->key, row->line, row->remark);
+        zk_mask_write(out, text, strlen(text));
+    }
+}
+
 /* Without an argument the configuration is that of a server without arguments. */
 int zk_verb_check(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
                   const zk_instance_t *instance)
@@ -71,6 +119,7 @@ int zk_verb_check(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
     zk_config_print_warnings(config, verbs->err);
     if (rv != APR_SUCCESS)
         return zk_verb_fail(verbs, ZK_EXIT_CONFIG, "Invalid config: %s", note.text);
+    print_ignored(config, verbs->err, verbs->pool);
     if (zk_verb_check_data(config, verbs->pool, &note) != APR_SUCCESS)
         return zk_verb_fail(verbs, ZK_EXIT_DATA_DIR, "Unable to access datadir: %s", note.text);
     if (config->archive_dir != NULL && !zk_file_is_dir(config->archive_dir, verbs->pool))
