@@ -86,7 +86,7 @@ static GENERAL_NAME *name_of(const char *host)
         return name;
     }
     text = ASN1_IA5STRING_new();
-    ASN1_STRING_set(text, host, -1);
+    ASN1_STRING_set0(text, OPENSSL_strdup(host), (int)strlen(host));
     GENERAL_NAME_set0_value(name, GEN_DNS, text);
     return name;
 }

@@ -17,6 +17,7 @@
 #include <openssl/pkcs12.h>
 
 #include "base/bytes.h"
+#include "tls/asn1.h"
 
 enum { SUM_BYTES = 20, TAG_KEY = 1, TAG_CERTIFICATE = 2, KEY_BYTES_MAX = 1 << 16 };
 
@@ -82,7 +83,7 @@ static const char *decode_key(jks_reader_t *reader, zk_str_t der)
 
     if (sealed != NULL)
         X509_SIG_get0(sealed, NULL, &octets);
-    size = octets != NULL ? ASN1_STRING_length(octets) : 0;
+    size = octets != NULL ? (int)ASN1_STRING_get_length(octets) : 0;
     if (size > 2 * SUM_BYTES && size <= KEY_BYTES_MAX) {
         wrong = "the password is wrong for the key in it";
         if (open_key(reader, ASN1_STRING_get0_data(octets), (size_t)size, key)) {
