@@ -3,8 +3,9 @@
 #
 #   unix/python.sh -m pytest tests/feed
 #
-# `unix/setup-debian.sh test` creates an environment with the version in .python-version and the packages in
-# tests/requirements.txt.  Without it, the distribution's Python runs, which is enough for the default tests.
+# `unix/setup-debian.sh core` creates an environment with the version in .python-version and the packages in
+# tests/requirements.txt.  Without it, that version runs from the PATH, with the packages that it has.
+top=$(cd "$(dirname "$0")/.." && pwd)
 python=${XDG_CACHE_HOME:-$HOME/.cache}/paddock/python/bin/python3
-[ -x "$python" ] || python=/usr/bin/python3
-PYTHONPATH=$(cd "$(dirname "$0")/.." && pwd)/tests${PYTHONPATH:+:$PYTHONPATH} exec "$python" "$@"
+[ -x "$python" ] || python=python$(cat "$top/.python-version")
+PYTHONPATH=$top/tests${PYTHONPATH:+:$PYTHONPATH} exec "$python" "$@"

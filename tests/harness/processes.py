@@ -1,7 +1,9 @@
 """processes.py -- runs the other programs of a test. A process is only ever ended through its Popen object."""
 
+import functools
 import importlib.util
 import os
+import re
 import shlex
 import shutil
 import subprocess
@@ -10,10 +12,25 @@ from unittest import SkipTest
 from harness import cleanup, crashes, options
 from harness.waiting import PATIENCE, wait_for
 
+# The runtimes that the tests require, and Debian lacks: the argument that prints the version, the name, and the version.
+RUNTIMES = {'go': ('version', 'Go', (1, 27)), 'javac': ('--version', 'Java', (25,)), 'node': ('--version', 'Node.js', (26,))}
+
+
+@functools.cache
+def _version_of(program):
+    """Empty if PROGRAM is missing."""
+    if not shutil.which(program):
+        return ()
+    printed = subprocess.run([program, RUNTIMES[program][0]], capture_output=True, text=True, timeout=PATIENCE).stdout
+    return tuple(map(int, re.findall(r'\d+', printed)[:2]))
+
 
 def need(*names):
     """Skips the test unless these programs, files ("/...") or Python modules ("module:NAME") are installed."""
     for name in names:
+        if name in RUNTIMES and _version_of(name) < RUNTIMES[name][2]:
+            _, runtime, version = RUNTIMES[name]
+            raise SkipTest('this test needs %s %s in the PATH' % (runtime, '.'.join(map(str, version))))
         if name.startswith('module:'):
             found = importlib.util.find_spec(name[7:])
         else:
