@@ -14,23 +14,25 @@ jobs:
     container:
       image: python:3.15-bookworm  # has git, so the checkout is a clone
       options: --privileged --init  # tests create namespaces, and leave orphans to be reaped
-    env:
-      ZK_STRICT: "ON"  # with Debian's GCC
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v6
         with:
           fetch-depth: 0  # tests read earlier releases
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v6
         with:
           node-version: 26
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: 25
+      - uses: actions/setup-go@v6
+        with:
+          go-version: "1.27"
+          cache: false
       - run: git config --global --add safe.directory "$PWD"
       - run: unix/test.sh ${{ inputs.arguments }}
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: logs ${{ inputs.arguments || 'default' }}
           path: build-test/logs

@@ -15,7 +15,7 @@ jobs:
     runs-on: ubuntu-latest
     container: buildpack-deps:bookworm-scm
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v6
       - run: git config --global --add safe.directory "$PWD"
       - run: apt-get update && apt-get upgrade -y
       - run: unix/setup-debian.sh release
@@ -23,7 +23,7 @@ jobs:
         env:
           PADDOCK_TAG: ${{ github.ref_name }}
           PADDOCK_MAINTAINER: ${{ vars.PADDOCK_MAINTAINER }}
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: dist
           path: build-release/dist
@@ -34,7 +34,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with:
           name: dist
       - run: gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes "See CHANGELOG.md." ./*

@@ -1,6 +1,6 @@
 # Tests each change on Linux, Windows and macOS.  Untried: see docs/developing/releasing.md.
 # Debian runs the default and the extended tests.  Other distributions run the README's commands, as a user with sudo.
-# Windows runs the unit tests and the self-test with MinGW-w64 and MSVC, and the README's commands with a new MSYS2.
+# Windows runs the unit tests and the self-test with MinGW-w64 and Visual Studio, and the README's commands with a new MSYS2.
 # macOS runs the unit tests and the simulator.
 name: test
 on:
@@ -27,7 +27,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        image: ["ubuntu:22.04", "ubuntu:24.04", "fedora:latest", "rockylinux:9"]
+        image: ["ubuntu:24.04", "fedora:latest", "rockylinux:9"]
     container:
       image: ${{ matrix.image }}
       options: --init  # tests leave orphans to be reaped
@@ -36,7 +36,7 @@ jobs:
         run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git sudo
       - if: ${{ !startsWith(matrix.image, 'ubuntu') }}
         run: dnf install -y gawk git-core sudo util-linux
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v6
         with:
           fetch-depth: 0  # tests read earlier releases
           path: My Projects/paddock
@@ -48,7 +48,9 @@ jobs:
           chown -R newcomer: /home/newcomer
       - run: runuser --login newcomer -c 'cd "My Projects/paddock" && unix/quickstart.sh && build/bin/zkcli -q create /hello world'
       - if: startsWith(matrix.image, 'fedora')
-        run: dnf install -y CUnit-devel iproute openssl procps-ng python3-kazoo python3-pytest-timeout python3-pytest-xdist
+        run: |
+          dnf install -y CUnit-devel iproute openssl procps-ng python3.15
+          runuser --login newcomer -c 'python3.15 -m ensurepip --user && python3.15 -m pip install kazoo pytest-timeout pytest-xdist'
       - if: startsWith(matrix.image, 'rockylinux')  # its Python is too old for the process tests
         run: dnf install -y --enablerepo=crb CUnit-devel
       - run: runuser --login newcomer -c 'cd "My Projects/paddock" && unix/test.sh'
@@ -62,7 +64,7 @@ jobs:
       matrix:
         compiler: [mingw, msvc]
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v6
       - run: win\test.cmd
         shell: cmd
         env:
@@ -78,7 +80,7 @@ jobs:
       run:
         shell: cmd
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v6
       - run: 'if not exist E:\ subst E: "%RUNNER_TEMP%"'
       - run: win\quickstart.cmd
       - run: win\install.cmd E:\zk1
@@ -88,7 +90,7 @@ jobs:
     runs-on: macos-latest
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v6
       - run: unix/setup.sh
       - run: brew install bash coreutils cunit flock
       - run: bash unix/test.sh quick unit sim

@@ -19,6 +19,8 @@ build=$(cd "${1:-$source/build-win64}" && pwd)
 out=${2:-$build}
 version=$(sed -n 's/^project(paddock VERSION \([0-9.]*\).*/\1/p' "$source/CMakeLists.txt")
 name=paddock-$version-win64
+# shellcheck source=unix/toolchain.sh
+. "$source/unix/toolchain.sh"
 
 if ! command -v makensis >/dev/null 2>&1; then
     echo "build.sh: makensis is missing; on Debian: apt-get install nsis" >&2

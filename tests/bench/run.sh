@@ -40,6 +40,8 @@ for argument in "$@"; do
     previous=$argument
 done
 if [ -z "$server" ]; then
+    # shellcheck source=unix/toolchain.sh
+    . "$top/unix/toolchain.sh"
     cmake -S "$top" -B "$top/build" -DCMAKE_BUILD_TYPE=RelWithDebInfo -DZK_LTO=AUTO >&2
     cmake --build "$top/build" -j "$(nproc)" --target zkserver zkcli zktool paddock >&2
     set -- --server "$top/build/bin/zkserver" "$@"

@@ -23,7 +23,8 @@ exit 1
 def test_a_source_path_with_a_space_is_removed_from_the_binaries(folder, kind):
     source = Path(folder, 'My Projects')
     source.mkdir()
-    (source / 'installer').symlink_to(Path(options.ROOT, 'installer'))
+    for name in ('installer', 'unix'):
+        (source / name).symlink_to(Path(options.ROOT, name))
     (source / 'name.c').write_text('__FILE__\n')
     Path(folder, 'cmake').write_text(CMAKE)
     Path(folder, 'cmake').chmod(0o755)

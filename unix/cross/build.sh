@@ -13,6 +13,9 @@ esac
 source=$(cd "$(dirname "$0")/../.." && pwd)
 root=${XDG_CACHE_HOME:-$HOME/.cache}/paddock/libraries-$1
 folder=$2
+# shellcheck source=unix/toolchain.sh
+. "$source/unix/toolchain.sh"
+zk_forget_old_compiler "$folder"
 
 "$source/installer/archive/sysroot.sh" "$1" "$root" libapr1 libapr1-dev libuuid1 uuid-dev zlib1g zlib1g-dev \
     libdeflate0 libdeflate-dev libssl3 libssl-dev libcunit1 libcunit1-dev \
