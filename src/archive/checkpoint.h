@@ -18,7 +18,7 @@ typedef struct zk_archive_checkpoint {
 zk_archive_checkpoint_t zk_archive_checkpoint_read(const char *folder, apr_pool_t *scratch);
 
 /* Replace it.  The file is as private as SOURCE. */
-apr_status_t zk_archive_checkpoint_save(const zk_archive_checkpoint_t *checkpoint, const char *folder,
-                                        const char *source, apr_pool_t *scratch, zk_note_t *note);
+[[nodiscard]] apr_status_t zk_archive_checkpoint_save(const zk_archive_checkpoint_t *checkpoint, const char *folder,
+                                                      const char *source, apr_pool_t *scratch, zk_note_t *note);
 
 #endif

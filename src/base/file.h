@@ -51,10 +51,11 @@ enum {
  * PATH.tmp, renames it, and syncs the directory.  So a symbolic link is replaced, and a file must have only one writer
  * at a time.  A replaced file keeps its mode, and its owner and group as far as this user may set them.  After a
  * failure PATH is unchanged, unless only the sync of the directory failed. */
-apr_status_t zk_file_write(const char *path, zk_str_t content, int flags, apr_pool_t *scratch, zk_note_t *note);
+[[nodiscard]] apr_status_t zk_file_write(const char *path, zk_str_t content, int flags, apr_pool_t *scratch,
+                                         zk_note_t *note);
 
 /* The same for CONTENT that is as confidential as the file SOURCE: see plat_copy_create. */
-apr_status_t zk_file_write_like(const char *path, zk_str_t content, const char *source, int flags, apr_pool_t *scratch,
-                                zk_note_t *note);
+[[nodiscard]] apr_status_t zk_file_write_like(const char *path, zk_str_t content, const char *source, int flags,
+                                              apr_pool_t *scratch, zk_note_t *note);
 
 #endif

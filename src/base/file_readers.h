@@ -25,6 +25,6 @@ void zk_file_readers_remove(zk_file_reader_t *reader);
 /* plat_file_replace, but never onto a file with a reader.  During a long read, TO first gets a number in its name:
  * log.5.gz becomes log.5.NUMBER.gz.  Paddock and ZooKeeper load such names too, so a crash at that point loses nothing.
  * That file is removed once the new one is durable. */
-apr_status_t zk_file_readers_replace(const char *from, const char *to);
+[[nodiscard]] apr_status_t zk_file_readers_replace(const char *from, const char *to);
 
 #endif

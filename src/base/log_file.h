@@ -27,7 +27,7 @@ apr_status_t zk_log_file_open_private(zk_log_file_t **file, const char *path, co
                                       int64_t bytes_max, int kept, apr_pool_t *pool, zk_note_t *note);
 
 /* Append whole lines, from any thread.  A file that cannot be renamed grows on, with a warning. */
-apr_status_t zk_log_file_append(zk_log_file_t *file, const char *bytes, size_t size);
+[[nodiscard]] apr_status_t zk_log_file_append(zk_log_file_t *file, const char *bytes, size_t size);
 
 /* The same for zk_log_send: FILE is a zk_log_file_t, and a line that cannot be written is lost, because
  * a full disk must not end the server here. */

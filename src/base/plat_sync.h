@@ -5,6 +5,6 @@
 #include <apr_file_io.h>
 
 /* As plat_file_datasync, and all attributes too.  apr_file_sync does not reach the medium on macOS. */
-apr_status_t plat_file_sync(apr_file_t *file);
+[[nodiscard]] apr_status_t plat_file_sync(apr_file_t *file);
 
 #endif

@@ -5,7 +5,8 @@
 #include "store/datadir.h"
 
 /* Copy the log at PATH into TO, and sync and close that. */
-apr_status_t zk_log_copy_whole(const zk_store_t *store, const char *path, apr_file_t *to, apr_pool_t *scratch);
+[[nodiscard]] apr_status_t zk_log_copy_whole(const zk_store_t *store, const char *path, apr_file_t *to,
+                                             apr_pool_t *scratch);
 
 /* Log how many transactions the superseded log at PATH has. */
 void zk_log_report_given_up(const zk_store_t *store, const char *path, apr_pool_t *scratch);

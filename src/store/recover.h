@@ -11,7 +11,7 @@ apr_status_t zk_store_rehearse(zk_store_t *store, const zk_store_sink_t *sink,
                                zk_store_loaded_t *loaded, apr_pool_t *scratch, zk_note_t *note);
 
 /* Shorten STORE's file PATH to BYTES, durably. */
-apr_status_t zk_store_cut_file(zk_store_t *store, const char *path, int64_t bytes,
-                               apr_pool_t *scratch, zk_note_t *note);
+[[nodiscard]] apr_status_t zk_store_cut_file(zk_store_t *store, const char *path, int64_t bytes,
+                                             apr_pool_t *scratch, zk_note_t *note);
 
 #endif

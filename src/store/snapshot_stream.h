@@ -61,11 +61,11 @@ zk_snapshot_pack_t *zk_snapshot_pack_create(apr_file_t *file, zk_compression_t c
                                             zk_disk_faults_t *faults, apr_pool_t *pool);
 
 /* Add SIZE bytes at DATA; they are written to the file in large pieces. */
-apr_status_t zk_snapshot_pack_write(zk_snapshot_pack_t *pack, const void *data, size_t size,
-                                    zk_note_t *note);
+[[nodiscard]] apr_status_t zk_snapshot_pack_write(zk_snapshot_pack_t *pack, const void *data, size_t size,
+                                                  zk_note_t *note);
 
 /* Write the remaining bytes and the end of the compressed form. */
-apr_status_t zk_snapshot_pack_finish(zk_snapshot_pack_t *pack, zk_note_t *note);
+[[nodiscard]] apr_status_t zk_snapshot_pack_finish(zk_snapshot_pack_t *pack, zk_note_t *note);
 
 /* Bytes written to the file so far. */
 int64_t zk_snapshot_pack_bytes(const zk_snapshot_pack_t *pack);

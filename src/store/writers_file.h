@@ -12,8 +12,8 @@
 #include "base/status.h"
 
 /* Append LINES to the file in DIR.  If that has BYTES_MAX already, it first becomes the older file. */
-apr_status_t zk_writers_file_append(const char *dir, zk_str_t lines, int64_t bytes_max, apr_pool_t *scratch,
-                                    zk_note_t *note);
+[[nodiscard]] apr_status_t zk_writers_file_append(const char *dir, zk_str_t lines, int64_t bytes_max,
+                                                  apr_pool_t *scratch, zk_note_t *note);
 
 /* Append what both files in DIR hold to LINES, the older one first, and no more of one than a server with BYTES_MAX
  * writes.  A missing file is empty. */

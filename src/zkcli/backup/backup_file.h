@@ -24,9 +24,9 @@ apr_status_t zk_cli_backup_file_add(zk_cli_backup_file_t *file, zk_str_t part, z
 
 /* Every part was added: read the whole file into SINK, check that it is of ZXID, and give it its name; a file that
  * has the name is replaced.  INFO tells what is in it, *BYTES its size.  After a failure there is no new file. */
-apr_status_t zk_cli_backup_file_finish(zk_cli_backup_file_t *file, int64_t zxid,
-                                       const zk_store_sink_t *sink, zk_snapshot_info_t *info,
-                                       int64_t *bytes, zk_note_t *note);
+[[nodiscard]] apr_status_t zk_cli_backup_file_finish(zk_cli_backup_file_t *file, int64_t zxid,
+                                                     const zk_store_sink_t *sink, zk_snapshot_info_t *info,
+                                                     int64_t *bytes, zk_note_t *note);
 
 /* Remove what was written. */
 void zk_cli_backup_file_drop(zk_cli_backup_file_t *file);

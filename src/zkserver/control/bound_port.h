@@ -7,8 +7,8 @@
 #include "zkserver/instance.h"
 
 /* Write the file for the server of CONFIG, which has bound PORT and SECURE_PORT (0: none).  Fills NOTE. */
-apr_status_t zk_bound_port_write(const zk_config_t *config, int port, int secure_port,
-                                 apr_pool_t *scratch, zk_note_t *note);
+[[nodiscard]] apr_status_t zk_bound_port_write(const zk_config_t *config, int port, int secure_port,
+                                               apr_pool_t *scratch, zk_note_t *note);
 
 /* Remove it, while that server still has its data directory. */
 void zk_bound_port_remove(const zk_config_t *config, apr_pool_t *scratch);

@@ -16,7 +16,7 @@
 int64_t zk_pid_file_read(const char *path, apr_pool_t *scratch);
 
 /* Write process id PID to file PATH.  Fills NOTE. */
-apr_status_t zk_pid_file_write(const char *path, int64_t pid, apr_pool_t *scratch, zk_note_t *note);
+[[nodiscard]] apr_status_t zk_pid_file_write(const char *path, int64_t pid, apr_pool_t *scratch, zk_note_t *note);
 
 /* Remove file PATH if it still contains PID: another server may have written it since. */
 void zk_pid_file_remove(const char *path, int64_t pid, apr_pool_t *scratch);

@@ -121,14 +121,14 @@ void zk_pod_restore_clean(const char *data_dir, apr_pool_t *scratch);
 /* ---- pod_files.c; each fills NOTE ---- */
 
 /* Write the lines SERVERS as the list with VERSION; *FILE is its path, in POOL. */
-apr_status_t zk_pod_write_list(const zk_pod_t *pod, const char **file, const char *servers, int64_t version,
-                               apr_pool_t *pool, zk_note_t *note);
+[[nodiscard]] apr_status_t zk_pod_write_list(const zk_pod_t *pod, const char **file, const char *servers,
+                                             int64_t version, apr_pool_t *pool, zk_note_t *note);
 
 /* Write myid to DATA_DIR, and zoo.cfg: the settings, the superuser's digest, and the path LIST_FILE. */
-apr_status_t zk_pod_write_config(const zk_pod_t *pod, const char *data_dir, const char *list_file,
-                                 apr_pool_t *scratch, zk_note_t *note);
+[[nodiscard]] apr_status_t zk_pod_write_config(const zk_pod_t *pod, const char *data_dir, const char *list_file,
+                                               apr_pool_t *scratch, zk_note_t *note);
 
 /* A secret has key and certificate in two files: keep both in the one that the settings name as the key store. */
-apr_status_t zk_pod_write_key_store(const zk_pod_t *pod, apr_pool_t *scratch, zk_note_t *note);
+[[nodiscard]] apr_status_t zk_pod_write_key_store(const zk_pod_t *pod, apr_pool_t *scratch, zk_note_t *note);
 
 #endif

@@ -39,10 +39,10 @@ apr_status_t zk_new_dirs_block(zk_new_dirs_t *dirs, zk_note_t *note);
 int64_t zk_new_dirs_choose_epoch(zk_new_dirs_t *dirs, int64_t known);
 
 /* Write PAST as the beginning of EPOCH, as private as the file SOURCE (NULL: for this user alone). */
-apr_status_t zk_new_dirs_write(zk_new_dirs_t *dirs, zk_past_t *past, int64_t epoch, const char *source,
-                               zk_note_t *note);
+[[nodiscard]] apr_status_t zk_new_dirs_write(zk_new_dirs_t *dirs, zk_past_t *past, int64_t epoch, const char *source,
+                                             zk_note_t *note);
 
-apr_status_t zk_new_dirs_finish(const zk_new_dirs_t *dirs, zk_note_t *note);
+[[nodiscard]] apr_status_t zk_new_dirs_finish(const zk_new_dirs_t *dirs, zk_note_t *note);
 
 /* Print the dataDir of each server. */
 void zk_new_dirs_print(const zk_new_dirs_t *dirs);
