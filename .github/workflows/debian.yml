@@ -29,6 +29,7 @@ jobs:
         with:
           go-version: "1.27"
           cache: false
+      - uses: mamba-org/setup-micromamba@v2  # for the linters and tools that Debian lacks
       - run: git config --global --add safe.directory "$PWD"
       - run: unix/test.sh ${{ inputs.arguments }}
       - if: failure()

@@ -42,8 +42,9 @@ size_t zk_utf8_encode(void *to, uint32_t point)
 void zk_utf8_append(zk_buffer_t *out, uint32_t point)
 {
     uint8_t bytes[ZK_UTF8_BYTES_MAX];
+    size_t size = zk_utf8_encode(bytes, point);
 
-    zk_buffer_append(out, bytes, zk_utf8_encode(bytes, point));
+    zk_buffer_append(out, bytes, size);
 }
 
 int zk_utf16_encode(uint32_t units[2], uint32_t point)

@@ -113,7 +113,7 @@ int64_t zk_voters_weight(const zk_voters_t *voters, int64_t sid)
 bool zk_voters_reached_of(const zk_voters_t *voters, const zk_server_list_t *list,
                           const bool *agrees)
 {
-    bool chosen[ZK_VOTERS_MAX];
+    bool chosen[ZK_VOTERS_MAX] = {};
     int32_t i;
 
     for (i = 0; i < list->voters_count; i++)
@@ -140,7 +140,7 @@ bool zk_voters_reached_any(const zk_voters_t *voters, const bool *agrees)
 bool zk_voters_could_split(const zk_voters_t *voters, const bool *taken,
                            const zk_server_list_t *other)
 {
-    bool free_to_go[ZK_VOTERS_MAX];
+    bool free_to_go[ZK_VOTERS_MAX] = {};
     int32_t i;
 
     for (i = 0; i < other->voters_count; i++) {

@@ -54,7 +54,9 @@ static zk_str_t address_key(const zk_net_address_t *address)
 
 int32_t zk_conn_count_from(const zk_net_t *net, const zk_net_address_t *address)
 {
-    return (int32_t)(intptr_t)zk_map_str_get(&net->by_address, address_key(address));
+    intptr_t count = (intptr_t)zk_map_str_get(&net->by_address, address_key(address));
+
+    return (int32_t)count;
 }
 
 void zk_conn_count_in(zk_net_t *net, const zk_conn_t *conn)

@@ -82,7 +82,7 @@ bool zk_disk_watch_ends_lead(const zk_zab_t *zab)
 /* Has a quorum without this server ZXID on disk?  A follower knows that by a commit that did not wait for it. */
 static bool others_have(const zk_zab_t *zab, int64_t zxid)
 {
-    bool agrees[ZK_VOTERS_MAX];
+    bool agrees[ZK_VOTERS_MAX] = {};
     int32_t i;
 
     if (zab->state != ZK_SERVER_LEADING)

@@ -70,7 +70,7 @@ static bool stays(const zk_zab_t *zab)
 /* Are the followers with ZK_ZAB_FEATURE_HANDOVER a quorum, with this server if it stays, and may one of them lead? */
 static bool can_appoint(const zk_zab_t *zab)
 {
-    bool agrees[ZK_VOTERS_MAX], has_candidate = false;
+    bool agrees[ZK_VOTERS_MAX] = {}, has_candidate = false;
     int32_t i;
 
     for (i = 0; i < zab->voters.count; i++) {
@@ -87,7 +87,7 @@ static bool can_appoint(const zk_zab_t *zab)
 /* Are the followers a quorum, with this server if WITH_SELF? */
 static bool has_followers(const zk_zab_t *zab, bool with_self)
 {
-    bool agrees[ZK_VOTERS_MAX];
+    bool agrees[ZK_VOTERS_MAX] = {};
     int32_t i;
 
     for (i = 0; i < zab->voters.count; i++)
@@ -327,7 +327,7 @@ static bool is_ready(const zk_zab_t *zab, const zk_peer_t *peer)
  * an epoch without txns. */
 static bool is_supported(const zk_zab_t *zab, const zk_peer_t *candidate)
 {
-    bool agrees[ZK_VOTERS_MAX];
+    bool agrees[ZK_VOTERS_MAX] = {};
     int32_t i;
 
     for (i = 0; i < zab->voters.count; i++) {

@@ -20,7 +20,7 @@ void limits_measure_disk(const options_t *options, const char *folder)
 
     snprintf(path, sizeof path, "%s/zkload.fsync", folder);
     int fd = open(path, O_CREAT | O_RDWR | O_TRUNC, 0600);
-    if (fd < 0 || posix_fallocate(fd, 0, FILE_BYTES) != 0 || fsync(fd) != 0)
+    if (block == NULL || all == NULL || fd < 0 || posix_fallocate(fd, 0, FILE_BYTES) != 0 || fsync(fd) != 0)
         die(path);
     memset(block, 7, BLOCK_MAX);
     for (size_t size = BLOCK_MIN; size <= BLOCK_MAX; size *= 8) {

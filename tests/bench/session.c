@@ -119,7 +119,7 @@ static bool authenticate(int fd, const char *credential)
 int session_open(const struct sockaddr_in *server, const options_t *options)
 {
     int fd = session_connect(server);
-    uint8_t hello[HELLO_BYTES], answer[1024];
+    uint8_t hello[HELLO_BYTES], answer[1024] = {};
 
     channel_open(fd);
     session_put_hello(hello, options->timeout_ms);

@@ -244,6 +244,8 @@ static uint8_t *new_data(int size)
 {
     uint8_t *data = malloc((size_t)size + 1);
 
+    if (data == NULL)
+        die("malloc");
     for (int i = 0; i < size; i++)
         data[i] = (uint8_t)('a' + i % 26);
     return data;

@@ -34,7 +34,9 @@ static void record_request(sim_t *sim, int server, uint64_t session_id, uint32_t
 
 static uint32_t find_request(const sim_t *sim, int server, uint64_t session_id, uint32_t cxid)
 {
-    return (uint32_t)(uintptr_t)zk_map64_get(&sim->history.requests, request_key(server, session_id, cxid));
+    uintptr_t request = (uintptr_t)zk_map64_get(&sim->history.requests, request_key(server, session_id, cxid));
+
+    return (uint32_t)request;
 }
 
 void sim_origin_append(const sim_client_t *client, zk_buffer_t *frame)

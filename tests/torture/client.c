@@ -190,6 +190,8 @@ static void make_call(load_t *load, unsigned random)
     char data[2000];
     int rc;
 
+    if (call == NULL)
+        abort();
     snprintf(path, sizeof(path), "/torture/n%u", random / 16 % NODES);
     memset(data, 'x', sizeof(data));
     call->load = load;
@@ -412,6 +414,8 @@ static void *run_visits(void *baton)
     while (!stopping) {
         visit_t *visit = calloc(1, sizeof(*visit));
 
+        if (visit == NULL)
+            abort();
         visit->zh = open_handle(proxied, 0);
         visit->load.zh = visit->zh;
         if (zoo_aexists(visit->zh, "/torture", 1, close_here, visit) != ZOK)

@@ -31,6 +31,8 @@ int wmain(int argc, wchar_t **argv)
     FILE *file;
     int code, byte;
 
+    if (words == NULL)
+        return 1;
     snprintf(output, sizeof(output), "C:/windows/temp/forward-%lu.txt", GetCurrentProcessId());
     words[0] = getenv("FORWARD_PYTHON");
     words[1] = getenv("FORWARD_SCRIPT");

@@ -37,6 +37,8 @@ static int download(const char *path, int resumes)
     if (start >= size)
         return 22;
     file = fopen(path, resumes ? "ab" : "wb");
+    if (file == NULL)
+        return 23;
     fwrite(genuine + start, 1, end - start, file);
     fclose(file);
     return end < size ? 18 : 0;

@@ -62,7 +62,7 @@ static apr_status_t replace_program(const char *fresh, const char *path, apr_poo
     if (rv == APR_SUCCESS)
         apr_file_remove(aside, pool);
     else
-        plat_file_replace(aside, path);
+        (void)plat_file_replace(aside, path);
     return rv;
 }
 

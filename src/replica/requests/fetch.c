@@ -115,7 +115,7 @@ static bool are_of_many(const zk_outstanding_txns_t *txns)
 
 void zk_replica_fetch_commits(const zk_replica_t *replica)
 {
-    const zk_request_t *requests[ZK_REPLICA_FETCH_MAX];
+    const zk_request_t *requests[ZK_REPLICA_FETCH_MAX] = {};
     zk_str_t payloads[ZK_REPLICA_FETCH_MAX];
     size_t count, own = 0;
 

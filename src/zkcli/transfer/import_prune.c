@@ -79,7 +79,9 @@ static bool stays(zk_shell_t *shell, const zk_cli_znode_t *znode, void *baton)
 
 static zk_import_rejection_t rejection_of(const pruning_t *pruning, zk_str_t path)
 {
-    return (zk_import_rejection_t)(uintptr_t)zk_map_str_get(&pruning->rejections, path);
+    uintptr_t rejection = (uintptr_t)zk_map_str_get(&pruning->rejections, path);
+
+    return (zk_import_rejection_t)rejection;
 }
 
 /* Name the topmost rejected znode at or above PATH, because one mv or deleteall of that znode settles all of them. */

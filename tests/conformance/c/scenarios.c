@@ -497,7 +497,7 @@ static void asynchronous_calls_complete_in_order(void)
         else
             zoo_aget(c->zh, path, 0, on_data, (void *)(long)i);
     }
-    zoo_async(c->zh, "/c8", on_created, (void *)401L);
+    zoo_async(c->zh, "/c8", on_created, (void *)(intptr_t)401);
     for (int ms = 0; ms < WAIT_MS; ms += 5) {
         pthread_mutex_lock(&g_lock);
         int done = g_tally.done;

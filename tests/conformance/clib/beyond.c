@@ -31,7 +31,9 @@ static void wait_for(atomic_int *counter, int count)
     struct timespec pause = {0, 2000000};
 
     while (*counter < count) {
-        assert(time(NULL) < end);
+        time_t now = time(NULL);
+
+        assert(now < end);
         if (!has_threads)
             zookeeper_process(zh, 0);
         nanosleep(&pause, NULL);

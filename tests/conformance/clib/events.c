@@ -81,8 +81,9 @@ int main(int argc, char **argv)
         int interest = 0;
         int events = 0;
         int fd = -1;
+        time_t now = time(NULL);
 
-        assert(time(NULL) < end);
+        assert(now < end);
         assert(zookeeper_interest(zh, &fd, &interest, &wait) == ZOK);
         FD_ZERO(&reads);
         FD_ZERO(&writes);

@@ -273,6 +273,8 @@ static call_t *new_call(const zhandle_t *handle, enum kind kind, const char *pat
 {
     call_t *call = calloc(1, sizeof(*call));
 
+    if (call == NULL)
+        abort();
     call->number = ++calls;
     call->kind = kind;
     call->watcher = below(COUNT(contexts) + 1) - 1;

@@ -35,7 +35,7 @@ static void with_java(sim_config_t *config)
 static void update(const preference_run_t *run, const sim_server_t *server)
 {
     zk_preference_t *preference = zk_replica_preference(server->replica);
-    int64_t sids[3], target = zk_preference_probe_target(preference);
+    int64_t sids[3] = {}, target = zk_preference_probe_target(preference);
     int32_t count = 0;
 
     for (const char *digit = run->settings[server->index]; *digit != '\0'; digit++)

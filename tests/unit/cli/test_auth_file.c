@@ -20,6 +20,7 @@ static const char *file_in_utf16(const char *text)
 {
     FILE *file = fopen(zk_test_path("auth"), "wb");
 
+    ZK_ASSERT(file != NULL);
     fputs("\xff\xfe", file);
     for (; *text != '\0'; text++)
         fwrite((const char[]){*text, 0}, 1, 2, file);

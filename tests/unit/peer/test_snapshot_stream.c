@@ -87,7 +87,7 @@ static void a_wrong_signature_ends_the_stream(void)
     size_t part;
     size_t used;
 
-    zk_buffer_bytes(&bytes)[body + 13]++;
+    zk_buffer_bytes(&bytes)[body + 13] += 1;
     CU_ASSERT_EQUAL(zk_peer_snapshot_feed(&stream, zk_buffer_bytes(&bytes), zk_buffer_size(&bytes),
                                           &part, &used, NULL),
                     ZK_PEER_SNAPSHOT_REFUSED);

@@ -41,7 +41,7 @@ static const char *some_path(void)
 
 static void reconnect(actor_t *actor)
 {
-    uint8_t password[16];
+    uint8_t password[16] = {};
 
     if (actor->client != NULL)
         client_hang_up(actor->client);

@@ -28,7 +28,7 @@ static void a_saved_epoch_is_read_back(void)
         CU_ASSERT_EQUAL(epoch, epochs[i]);
     }
     CU_ASSERT_FALSE(zk_test_exists(fixture_path("acceptedEpoch.tmp")));
-    zk_epoch_save(fixture_store(), "acceptedEpoch", 12, zk_test_pool(), NULL);
+    CU_ASSERT_EQUAL(zk_epoch_save(fixture_store(), "acceptedEpoch", 12, zk_test_pool(), NULL), APR_SUCCESS);
     CU_ASSERT_EQUAL(memcmp(zk_test_read(fixture_path("acceptedEpoch"), &size), "12", 2), 0);
     CU_ASSERT_EQUAL(size, 2);
 }
@@ -73,7 +73,7 @@ static void a_save_that_fails_at_any_step_leaves_the_old_or_the_new_epoch(void)
     apr_status_t rv = APR_EGENERAL;
 
     for (n = 1; rv != APR_SUCCESS && n < 50; n++) {
-        zk_epoch_save(store, "currentEpoch", 5, zk_test_pool(), NULL);
+        CU_ASSERT_EQUAL(zk_epoch_save(store, "currentEpoch", 5, zk_test_pool(), NULL), APR_SUCCESS);
         faults.countdown = n;
         store->faults = &faults;
         rv = zk_epoch_save(store, "currentEpoch", 6, zk_test_pool(), NULL);

@@ -51,7 +51,8 @@ static void a_log_that_a_java_server_has_written_since_stays(void)
 {
     fixture_write_log(fixture_store(), 0x100000001, 0x100000003);
     restore();
-    zk_epoch_save(fixture_store(), ZK_STORE_UNSTARTED, 1600000000000, zk_test_pool(), &note);
+    CU_ASSERT_EQUAL(zk_epoch_save(fixture_store(), ZK_STORE_UNSTARTED, 1600000000000, zk_test_pool(), &note),
+                    APR_SUCCESS);
     fixture_write_log(fixture_store(), RESTORED + 1, RESTORED + 3);
     CU_ASSERT_EQUAL(start(true), APR_SUCCESS);
     CU_ASSERT_STRING_EQUAL(fixture_log_names("log"), "log.500000001");

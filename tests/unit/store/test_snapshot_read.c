@@ -129,7 +129,7 @@ static void a_znode_may_be_larger_than_the_read_buffer(void)
     zk_write_str(&body, zk_str("/"));
     CU_ASSERT_EQUAL_FATAL(zk_snapshot_begin(&writer, fixture_store(), 7, zk_test_pool(), NULL),
                           APR_SUCCESS);
-    zk_snapshot_append(writer, zk_buffer_bytes(&body), zk_buffer_size(&body), NULL);
+    CU_ASSERT_EQUAL(zk_snapshot_append(writer, zk_buffer_bytes(&body), zk_buffer_size(&body), NULL), APR_SUCCESS);
     CU_ASSERT_EQUAL(zk_snapshot_finish(writer, 0, &name, &bytes, NULL), APR_SUCCESS);
     CU_ASSERT_EQUAL(zk_snapshot_read(name, 4000000, &nothing, &info, zk_test_pool(), NULL),
                     APR_SUCCESS);

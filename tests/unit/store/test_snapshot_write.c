@@ -37,7 +37,7 @@ static void a_snapshot_without_a_digest_has_the_digest_zxid_0(void)
 
     CU_ASSERT_EQUAL_FATAL(zk_snapshot_begin(&writer, fixture_store(), 6, zk_test_pool(), NULL),
                           APR_SUCCESS);
-    zk_snapshot_append(writer, body, sizeof(body), NULL);
+    CU_ASSERT_EQUAL(zk_snapshot_append(writer, body, sizeof(body), NULL), APR_SUCCESS);
     CU_ASSERT_EQUAL(zk_snapshot_finish(writer, 0, &name, &bytes, NULL), APR_SUCCESS);
     CU_ASSERT_EQUAL(zk_snapshot_read(name, 1000, &nothing, &info, zk_test_pool(), NULL),
                     APR_SUCCESS);
@@ -51,7 +51,7 @@ static void an_aborted_snapshot_leaves_no_files(void)
 
     CU_ASSERT_EQUAL_FATAL(zk_snapshot_begin(&writer, fixture_store(), 5, zk_test_pool(), NULL),
                           APR_SUCCESS);
-    zk_snapshot_append(writer, "half", 4, NULL);
+    CU_ASSERT_EQUAL(zk_snapshot_append(writer, "half", 4, NULL), APR_SUCCESS);
     zk_snapshot_abort(writer);
     CU_ASSERT_STRING_EQUAL(fixture_names(zk_store_snapshot_dir(fixture_store()), "snap"), "");
     CU_ASSERT_STRING_EQUAL(fixture_names(zk_store_snapshot_dir(fixture_store()), "tmp"), "");

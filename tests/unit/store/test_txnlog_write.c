@@ -65,8 +65,8 @@ static void files_are_padded_as_upstream_pads(void)
     fixture_append(log, 45, 47);
     CU_ASSERT_EQUAL(size_of("log.1"), 16 + 2 * 8192);
     payload = fixture_payload(48, 20000, &size);
-    zk_txnlog_append(log, 48, payload, size, NULL);
-    zk_txnlog_sync(log, &took_ns, NULL);
+    CU_ASSERT_EQUAL(zk_txnlog_append(log, 48, payload, size, NULL), APR_SUCCESS);
+    CU_ASSERT_EQUAL(zk_txnlog_sync(log, &took_ns, NULL), APR_SUCCESS);
     CU_ASSERT_EQUAL(size_of("log.1"), 16 + 13 * 48 + 47 * 78 + 20058);
     fixture_append(log, 49, 49);
     CU_ASSERT_EQUAL(size_of("log.1") % 8192, 0);
@@ -145,7 +145,7 @@ static void a_roll_does_not_lose_records_that_are_not_synced_yet(void)
     size_t size;
     const uint8_t *payload = fixture_payload(1, 10, &size);
 
-    zk_txnlog_append(log, 1, payload, size, NULL);
+    CU_ASSERT_EQUAL(zk_txnlog_append(log, 1, payload, size, NULL), APR_SUCCESS);
     zk_txnlog_roll(log);
     fixture_append(log, 2, 2);
     zk_txnlog_close(log);

@@ -48,7 +48,7 @@ static void a_pid_file_is_removed_only_by_the_process_it_names(void)
     const char *path = zk_test_path("pid");
     zk_note_t note = {""};
 
-    zk_pid_file_write(path, 7, zk_test_pool(), &note);
+    CU_ASSERT_EQUAL(zk_pid_file_write(path, 7, zk_test_pool(), &note), APR_SUCCESS);
     zk_pid_file_remove(path, 8, zk_test_pool());
     CU_ASSERT_EQUAL(zk_pid_file_read(path, zk_test_pool()), 7);
     zk_pid_file_remove(path, 7, zk_test_pool());

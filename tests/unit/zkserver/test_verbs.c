@@ -190,7 +190,7 @@ static void the_process_of_another_program_does_not_count_as_the_server(void)
     instance = zk_instance_at(zk_test_path("a.cfg"), zk_test_pool());
     CU_ASSERT_EQUAL(zk_instance_process(instance, &stale), 0);
     CU_ASSERT_EQUAL(stale, 0);
-    zk_pid_file_write(instance->pid_file, plat_process_id(), zk_test_pool(), &note);
+    CU_ASSERT_EQUAL(zk_pid_file_write(instance->pid_file, plat_process_id(), zk_test_pool(), &note), APR_SUCCESS);
     CU_ASSERT_EQUAL(zk_instance_process(instance, &stale), 0);
     CU_ASSERT_EQUAL(stale, plat_process_id());
 }

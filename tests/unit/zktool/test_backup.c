@@ -100,7 +100,7 @@ static void a_truncated_backup_is_not_read_as_a_configuration(void)
 {
     const char *cut = zk_test_path("cut");
 
-    zk_file_write(cut, zk_str("ZKSN"), 0, zk_test_pool(), NULL);
+    CU_ASSERT_EQUAL(zk_file_write(cut, zk_str("ZKSN"), 0, zk_test_pool(), NULL), APR_SUCCESS);
     CU_ASSERT_PTR_NULL(strstr(run_tool("", "get", "/", cut, NULL).err, "dataDir"));
     CU_ASSERT_EQUAL(run_tool("", "get", "/", cut, NULL).code, ZK_TOOL_FAILED);
 }
