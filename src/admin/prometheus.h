@@ -17,6 +17,7 @@ typedef struct zk_prometheus_options {
     int names_count;
     bool has_process; /* include the process: processor time, memory, files */
     bool is_typed;    /* see zk_prometheus_type */
+    bool hides_znodes; /* omit the samples whose label is the name of a znode */
 } zk_prometheus_options_t;
 
 /* Begin a text; for any thread, which reads what the operating system knows. */

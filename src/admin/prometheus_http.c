@@ -32,6 +32,7 @@ static void answer(void *baton, zk_http_exchange_t *exchange)
     const char *types = zk_http_query(exchange, "types", 0);
     const char *names[NAMES_MAX];
     zk_prometheus_options_t options = {.has_process = source->has_process,
+                                       .hides_znodes = atomic_load(&source->hides_znodes),
                                        .is_typed = types != NULL && strcmp(types, "upstream") == 0};
     scrape_t *scrape = zk_calloc(1, sizeof(*scrape));
 

@@ -5,12 +5,15 @@
 #ifndef ZK_ADMIN_PROMETHEUS_HTTP_H
 #define ZK_ADMIN_PROMETHEUS_HTTP_H
 
+#include <stdatomic.h>
+
 #include "admin/inquiry.h"
 #include "http/http.h"
 
 typedef struct zk_prometheus_http {
     zk_inquiries_t *inquiries;
     bool has_process; /* the answer includes the process: processor time, memory, files */
+    atomic_bool hides_znodes; /* see zk_prometheus_options_t; another thread may change it */
 } zk_prometheus_http_t;
 
 /* Serve /metrics by HTTP.  SOURCE must live as long. */

@@ -1,6 +1,9 @@
 /* metrics_ports.c -- serves the metrics to Prometheus, at the ports that metricsProvider.* name, and at that of the
  * JMX exporter; the former answer the probes too.
  *
+ * These ports authenticate no ZooKeeper user.  If clients need a login or a certificate, the metrics therefore omit the
+ * names of znodes.  The exporter's samples have none.
+ *
  * Facts: upstream PrometheusMetricsProvider.java, whose server ends if a port is taken.  This one goes on: clients
  * are not to suffer from monitoring. */
 #include "server/metrics_ports.h"
@@ -20,6 +23,7 @@ enum {
 
 struct zk_metrics_ports {
     zk_prometheus_http_t source;
+    bool requires_login; /* of clients */
     zk_probes_t *probes;
     zk_http_t *plain, *encrypted; /* NULL: none; ENCRYPTED may be both */
     zk_jmx_names_t names;
@@ -99,7 +103,8 @@ static void start_provider(zk_metrics_ports_t *ports, const zk_config_t *config,
     int32_t port = zk_config_metrics_port(config);
     bool is_shared = config->metrics_https_port == port;
 
-    ports->source = (zk_prometheus_http_t){inquiries, config->metrics_process_info};
+    ports->source.inquiries = inquiries;
+    ports->source.has_process = config->metrics_process_info;
     if (config->metrics_tls != NULL)
         ports->encrypted = listen_on(ports, config, config->metrics_https_port,
                                      is_shared ? zk_tls_layer_or_plain(config->metrics_tls)
@@ -108,8 +113,14 @@ static void start_provider(zk_metrics_ports_t *ports, const zk_config_t *config,
         ports->plain = listen_on(ports, config, port, NULL);
 }
 
-zk_metrics_ports_t *zk_metrics_ports_start(const zk_config_t *config, zk_inquiries_t *inquiries,
-                                           zk_probes_t *probes, apr_pool_t *pool)
+void zk_metrics_ports_set_certified(zk_metrics_ports_t *ports, zk_certified_t certified)
+{
+    if (ports != NULL)
+        atomic_store(&ports->source.hides_znodes, ports->requires_login || certified != ZK_CERTIFIED_NONE);
+}
+
+zk_metrics_ports_t *zk_metrics_ports_start(const zk_config_t *config, zk_certified_t certified,
+                                           zk_inquiries_t *inquiries, zk_probes_t *probes, apr_pool_t *pool)
 {
     zk_metrics_ports_t *ports;
 
@@ -117,6 +128,8 @@ zk_metrics_ports_t *zk_metrics_ports_start(const zk_config_t *config, zk_inquiri
         return NULL;
     ports = apr_pcalloc(pool, sizeof(*ports));
     ports->probes = probes;
+    ports->requires_login = config->enforce_auth_enabled;
+    zk_metrics_ports_set_certified(ports, certified);
     if (zk_config_has_prometheus(config))
         start_provider(ports, config, inquiries);
     ports->names = (zk_jmx_names_t){inquiries, config};

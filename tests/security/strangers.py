@@ -37,7 +37,7 @@ class OtherClient:
         self.hex_id = '%#x' % (self.id % 2 ** 64)
         self.marks = {
             'C': [self.hex_id.encode(), b'%d' % self.id, w.i64(self.id), b'127.0.0.1:%d[' % client.sock.getsockname()[1]],
-            'N': [b'hidden-name', b'zk_cnt_vault_'],  # mntr has the names below / without asking the ACL of /
+            'N': [b'hidden-name', b'cnt_vault_', b'="vault"'],  # metrics have the names below / without asking the ACL of /
             'S': [server.data_dir.encode()],
             'H': [OLD_VALUE, base64.b64encode(OLD_VALUE), DELETED_NAME.encode()],
             'V': [VALUE, base64.b64encode(VALUE), *(line.strip().partition(':')[2].encode() for line in (digest(LOGIN), SUPER_DIGEST))]}

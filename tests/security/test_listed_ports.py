@@ -141,6 +141,21 @@ def test_the_console_requires_a_certificate_while_the_client_ports_do(ours, auth
 
 
 @pytest.mark.root
+def test_the_metrics_port_omits_names_while_other_machines_need_a_certificate(ours, authority):
+    network.enter_new()
+    ensemble = Ensemble([ours] * 3, authority, has_secure=True)
+    member, port = ensemble[1], free_port()
+    member.cfg.update({'metricsProvider.className': 'org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider',
+                       'metricsProvider.httpPort': port})
+    ensemble.start(leader=3)
+    Client(member).create('/vault')
+    for plain, shows_names in ('0.0.0.0:%d' % member.port, True), ('', False), ('0.0.0.0:%d' % member.port, True), (member.address, False):
+        line = ensemble.line(member.sid).replace(';%s;' % member.address, ';%s;' % plain)
+        assert lists.reconfigure(ensemble[3], w.reconfig(line)) == w.OK
+        wait_for_value(lambda: 'key="vault"' in web.ask(port, '/metrics').text, shows_names, 'the names in the metrics')
+
+
+@pytest.mark.root
 def test_a_plaintext_port_on_loopback_exempts_only_local_callers_of_the_console(ours, authority):
     """Both client ports reject a remote caller without a certificate."""
     network.enter_new()

@@ -5,7 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from harness import releases
+from admin.test_jmx_exporter import scrape, with_exporter
+from harness import releases, web, wire as w
 from harness.processes import run
 from harness.server import JAVA, SUPER_DIGEST, Server
 from harness.waiting import wait_for
@@ -108,6 +109,24 @@ def test_a_whitelist_shows_other_machines_names_and_clients(ours, authority):
     await_readiness(server.launch())
     remote, other = Person(from_other_host(server)), OtherClient(server)
     assert [cell(remote, other, row) for row in ('word mntr', 'word stat')] == ['yes:N', 'yes:C']
+
+
+@pytest.mark.root
+@on_two_hosts
+@pytest.mark.parametrize('requires_login, expected', [('false', 'yes:N'), ('true', 'yes')])
+def test_the_metrics_ports_show_no_names_if_clients_must_authenticate(ours, authority, requires_login, expected):
+    """A quota and a write that it rejects give each family per namespace a sample."""
+    server = with_exporter(sample(ours, authority))
+    server.cfg.update({'metricsProvider.className': 'org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider',
+                       'enforce.auth.enabled': requires_login, 'enforce.auth.schemes': 'digest', 'enforceQuota': 'true'})
+    other = OtherClient(await_readiness(server.launch()))
+    run(Path(ours).with_name('zkcli'), '-q', '-server', server.address, '--auth', '-', 'setquota', '-N', '2', '/vault', input=LOGIN)
+    assert other.client.error(w.CREATE, w.create('/vault/more')) == w.QUOTA_EXCEEDED
+    other.client.get('/vault')
+    families = re.findall(r'^# TYPE (\w+_per_namespace) ', text := web.ask(server, '/metrics').text, re.M)
+    assert families and all(re.search(r'^%s\{key="vault"' % family, text, re.M) for family in families)
+    assert cell(Person(from_other_host(server)), other, 'prometheus /metrics') == expected
+    assert not any('vault' in name for name in scrape(server))
 
 
 @pytest.mark.root

@@ -309,8 +309,9 @@ def test_the_table_holds_for_each_combination_of_ports(two_hosts, serve, ours, f
     remote = from_other_host(server)
     is_exposed = setup.password and b'vault' in Person(remote).word('mntr')
     assert (EXPOSED in run(ours, 'health', server.config_path, code=None).stdout) == is_exposed
+    needs_certificate = setup.secure == 'need' and setup.plain in ('loopback', 'closed')
     for host in server.host, PUBLIC:
-        assert_metrics_name_only_the_top_level(host)
+        assert_metrics(host, shows_top_level=not setup.password and not needs_certificate)
 
     credentials = [*itertools.product(dict.fromkeys([None, certificate]), [None, APP] if setup.password else [None]), (certificate, SUPER)]
     people, rows = [Person(seen, *each) for seen in (server, remote) for each in credentials], table()
@@ -318,9 +319,9 @@ def test_the_table_holds_for_each_combination_of_ports(two_hosts, serve, ours, f
         assert_attempts(name, person, setup.admits(name, rows[name], person))
 
 
-def assert_metrics_name_only_the_top_level(host):
+def assert_metrics(host, shows_top_level):
     metrics = web.ask(SimpleNamespace(host=host, admin_port=7000), '/metrics').body
-    assert b'vault' in metrics and not has(metrics)
+    assert b'\nznode_count ' in metrics and (b'vault' in metrics) == shows_top_level and not has(metrics)
 
 
 @pytest.mark.root
@@ -338,7 +339,7 @@ def test_the_production_page_shows_other_hosts_only_its_metrics(two_hosts, ours,
             assert_attempts(name, stranger, False)
         assert stranger.word('ruok') == b'imok'
     assert not network.is_listening(server.admin_port, PUBLIC)
-    assert_metrics_name_only_the_top_level(PUBLIC)
+    assert_metrics(PUBLIC, shows_top_level=False)
     for command in 'status', 'live', 'ready':
         run(ours, command, server.config_path)
     report = run(ours, 'health', server.config_path, code=None).stdout
