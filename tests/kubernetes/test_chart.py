@@ -32,7 +32,7 @@ EVERYTHING = {
     'backup': {'enabled': True, 'remote': 'store:backups/zk', 'keepFor': '30d', 'podLabels': {'a': 'b'},
                'podAnnotations': {'a': 'b'}, 'env': [{'name': 'A', 'value': 'b'}],
                'volumes': [{'name': 'a', 'emptyDir': {}}], 'volumeMounts': [{'name': 'a', 'mountPath': '/a'}]},
-    'rclone': {'secret': 'zk-rclone'}, 'networkPolicy': {'extraPeers': [{'ipBlock': {'cidr': '10.20.0.0/24'}}]},
+    'rclone': {'secret': 'zk-rclone'}, 'networkPolicy': {'enabled': True, 'extraPeers': [{'ipBlock': {'cidr': '10.20.0.0/24'}}]},
     'affinity': {'nodeAffinity': {}}, 'nodeSelector': {'a': 'b'}, 'tolerations': [{'operator': 'Exists'}],
     'priorityClassName': 'high', 'podAnnotations': {'a': 'b'}, 'podLabels': {'a': 'b'},
     'env': [{'name': 'A', 'value': 'b'}], 'volumes': [{'name': 'a', 'emptyDir': {}}],
@@ -149,6 +149,21 @@ def test_an_upgrade_from_the_last_release_and_back_loses_no_write_and_no_session
         hooks = release.take_hooks()
         assert list(hooks) == [2, 1, 0] and all('is drained' in output for output in hooks.values()), hooks
     release.check(load)
+
+
+@pytest.mark.parametrize('installed, upgraded, has_policy', [
+    ([], [], False), ([], ['--reset-then-reuse-values'], False),
+    (['--set', 'networkPolicy.enabled=true'], ['--reset-then-reuse-values'], True),
+    (['--set', 'config.sessionRequireClientSASLAuth=true'], ['--reset-then-reuse-values'], True),
+    ([], ['--reuse-values'], True), ([], ['--reuse-values', '--set', 'networkPolicy.enabled=null'], False)],
+    ids=['same-values', 'reset', 'explicit', 'sasl', 'reuse', 'reuse-and-unset'])
+def test_an_upgrade_removes_the_policy_that_0_8_0_has_created_by_default(release, installed, upgraded, has_policy):
+    """With --reuse-values, Helm passes the old default as if the user had set it."""
+    chart = Path(releases.paddock_server('c615a96a')).parents[2] / 'installer/helm/paddock'
+    release.helm('install', '--set', 'replicas=0', *installed, chart=chart)
+    assert SET in release.kubectl('get', 'networkpolicy')
+    release.helm('upgrade', '--set', 'replicas=0', *upgraded)
+    assert (SET in release.kubectl('get', 'networkpolicy')) == has_policy
 
 
 def test_an_update_waits_while_a_pod_is_down(release):

@@ -1,9 +1,10 @@
-{{- /* Closes the ports between servers to other pods. After --reuse-values, a release may have no networkPolicy values. */ -}}
+{{- /* Closes the ports between servers to other pods. */ -}}
+{{- if include "paddock.policy.isEnabled" . }}
 {{- $policy := .Values.networkPolicy | default dict }}
-{{- if dig "enabled" true $policy }}
 {{- $closed := list 2888 3888 7001 }}
-{{- $masterPort := int (get (.Values.config | default dict) "observerMasterPort") }}
-{{- if gt $masterPort 0 }}{{ $closed = append $closed $masterPort | uniq }}{{ end }}
+{{- range list (get (.Values.config | default dict) "observerMasterPort") (include "paddock.policy.exposedAdminPort" .) }}
+{{- if gt (int .) 0 }}{{ $closed = append $closed (int .) | uniq }}{{ end }}
+{{- end }}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -26,8 +27,9 @@ spec:
         - {protocol: TCP, port: {{ . }}}
         {{- end }}
     # A policy can only allow, so this rule lists all other ports. The single ones are for plugins that ignore endPort.
+    # Istio's ambient mode carries all traffic on 15008.
     - ports:
-        {{- range list 2181 2281 7000 8080 }}
+        {{- range list 2181 2281 7000 8080 15008 }}
         {{- if not (has . $closed) }}
         - {protocol: TCP, port: {{ . }}}
         {{- end }}
@@ -43,6 +45,4 @@ spec:
         {{- end }}
         - {protocol: UDP}
         - {protocol: SCTP}
-{{- else if $policy.extraPeers }}
-{{- fail "networkPolicy.extraPeers has no effect, because networkPolicy.enabled is false" }}
 {{- end }}
