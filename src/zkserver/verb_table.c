@@ -169,9 +169,13 @@ const zk_verb_t zk_verb_table[] = {
       .purpose = "add this server to an ensemble",
       .details = "Writes CONFIG and myid, starts the server, waits for it to synchronize, and makes it a voter. Rerun "
                  "it to resume after an interruption.\n"
+                 "On an address other than loopback, --first needs TLS or SASL between servers in CONFIG, or "
+                 "--trusted-network.\n"
                  "The ensemble's tickTime, initLimit and syncLimit replace those in CONFIG, and each change is "
                  "printed. Lines after the generated block are preserved." SUPERUSER,
       .options = {ZK_OPTIONS({"--first", NULL, "create a new ensemble", 0},
+                             {"--trusted-network", NULL,
+                              "with --first: let any host that reaches the quorum ports join and read all data", 0},
                              {"--observer", NULL, "join as a non-voting observer", 0},
                              {"--address", "HOST", "this machine's address for the other servers", ZK_OPTION_NOT_EMPTY},
                              {"--port", "PORT", "client port (2181)", 0},
@@ -186,7 +190,8 @@ const zk_verb_t zk_verb_table[] = {
                                                    "ProgramData",
                               ZK_OPTION_WINDOWS | ZK_OPTION_NOT_EMPTY}),
                   zk_connect_option_list, of_all},
-      .examples = "zkserver join --first\nzkserver join zk1:2181 --auth super.txt\n"}},
+      .examples = "zkserver join --first\nzkserver join --first --trusted-network\n"
+                  "zkserver join zk1:2181 --auth super.txt\n"}},
     {zk_verb_leave, NULL, ZK_VERB_OWN_WORDS | ZK_VERB_CHANGES,
      {.name = "leave",
       .arguments = "[HOST:PORT] [CONFIG]",

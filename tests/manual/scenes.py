@@ -407,7 +407,7 @@ def server_list(reader, box):
 @scene('tls.md')
 def tls(reader, box):
     box.write('super.txt', 'super:PASSWORD\n')
-    box.run('zkserver join --first --address zk1 --auth super.txt $PWD/zoo.cfg')
+    box.run('zkserver join --first --trusted-network --address zk1 --auth super.txt $PWD/zoo.cfg')
     reader.type('zktool certs create')
     box.run('cat >>zoo.cfg && zkServer.sh restart ./zoo.cfg && zkServer.sh status --wait 60 ./zoo.cfg',
             input=reader.page.block('secureClientPort'))

@@ -21,6 +21,7 @@ typedef struct zk_join_plan {
     int32_t client_port, quorum_port, election_port;
     bool is_observer; /* and stays one */
     bool is_first;    /* there is no ensemble yet */
+    bool trusts_network; /* the new ensemble may admit servers without credentials */
     bool sets_aside;  /* data that is there is renamed */
     bool replaces;    /* it is in the list, and its data is lost */
     bool no_start;

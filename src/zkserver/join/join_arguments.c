@@ -30,6 +30,7 @@ static bool read_plan(zk_join_plan_t *plan, const zk_arguments_t *given, zk_note
                              .connection = zk_connect_options_of(given),
                              .is_observer = zk_arguments_has(given, "--observer"),
                              .is_first = zk_arguments_has(given, "--first"),
+                             .trusts_network = zk_arguments_has(given, "--trusted-network"),
                              .sets_aside = zk_arguments_has(given, "--set-aside"),
                              .replaces = zk_arguments_has(given, "--replace"),
                              .no_start = zk_arguments_has(given, "--no-start")};
@@ -61,6 +62,9 @@ int zk_verb_join(zk_verbs_t *verbs, const zk_verb_arguments_t *words, const zk_i
     if (plan.is_first && (zk_remote_list_needs_address(&plan.connection) || plan.connection.user != NULL ||
                           plan.connection.password_file != NULL))
         return zk_verb_refuse(verbs, words, "--first connects to no server, so it takes no options for TLS or SASL");
+    if (plan.connect != NULL && plan.trusts_network)
+        return zk_verb_refuse(verbs, words, "--trusted-network applies only to a new ensemble: omit it to join %s",
+                              plan.connect);
     if (plan.connect != NULL || plan.is_first)
         return zk_join(verbs, words, instance, &plan);
     if (plan.config_file == NULL)

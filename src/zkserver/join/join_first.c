@@ -76,13 +76,15 @@ bool zk_join_first(zk_join_t *join)
                               join->instance->config_file);
     if (zk_file_find(apr_pstrcat(join->pool, files, "/" ZK_STORE_NO_VOTE, NULL), join->pool, NULL) == APR_SUCCESS)
         return zk_join_refuse(join, ZK_STORE_NO_VOTE_HELP ", and run this command again", files);
-    if (!find_super_digest(join, &digest) || !zk_join_choose_place(join, !was_running))
+    if (!zk_join_choose_place(join, !was_running))
         return false;
     if (zk_join_has_only_local_clients(join))
         return zk_join_refuse(join,
                               "no other machine could join, because %s has clientPortAddress=%s: remove that line, or "
                               "configure a secureClientPort",
                               join->instance->config_file, join->self.client_host);
+    if (!zk_join_check_admission(join) || !find_super_digest(join, &digest))
+        return false;
     if (was_running &&
         zk_service_run(join->verbs, join->words, join->instance, zk_verb_check_restart,
                        zk_verb_check_restart) != ZK_VERB_OK)

@@ -85,6 +85,12 @@ const char *zk_join_read_settings(const zk_join_t *join);
 /* Warn of each setting that must match on all members, and that this server's files have differently. */
 void zk_join_compare_settings(const zk_join_t *join);
 
+/* ---- join_admission.c ---- */
+
+/* Reject a new ensemble at JOIN->self that other machines could join without credentials, unless the user trusts the
+ * network.  Changes nothing. */
+bool zk_join_check_admission(const zk_join_t *join);
+
 /* ---- join_first.c ---- */
 
 /* Make this server, which runs alone or is new, an ensemble of one, to which others can be added. */

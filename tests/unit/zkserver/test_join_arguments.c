@@ -26,11 +26,13 @@ static void a_join_needs_an_ensemble_or_begins_one(void)
     const char *const bare[] = {"zkserver", "join"};
     const char *const both[] = {"zkserver", "join", "--first", "a:2181"};
     const char *const portless[] = {"zkserver", "join", "zk1"};
+    const char *const trusting[] = {"zkserver", "join", "--trusted-network", "a:2181"};
     const char *const help[] = {"zkserver", "join", "--help"};
 
     CU_ASSERT_PTR_NOT_NULL(strstr(run(2, bare, 2), "usage: zkserver join HOST:PORT"));
     CU_ASSERT_PTR_NOT_NULL(strstr(run(4, both, 2), "--first begins a new ensemble, and a:2181"));
     CU_ASSERT_PTR_NOT_NULL(strstr(run(3, portless, 2), "'zk1' has no port"));
+    CU_ASSERT_PTR_NOT_NULL(strstr(run(4, trusting, 2), "--trusted-network applies only to a new ensemble"));
     CU_ASSERT_PTR_NOT_NULL(strstr(run(3, help, 0), "usage: zkserver join HOST:PORT"));
 }
 
