@@ -146,7 +146,7 @@ static bool read_tz(const char *tz, char zone[PLAT_ZONE_BYTES], int *minutes_eas
 }
 
 /* The short name of zone KEY, whose clock is MINUTES_EAST now. */
-static void name_zone(char zone[PLAT_ZONE_BYTES], const wchar_t *key, bool daylight,
+static void name_zone(char zone[PLAT_ZONE_BYTES], const wchar_t *key, bool is_daylight,
                       int minutes_east)
 {
     size_t i, at;
@@ -156,8 +156,8 @@ static void name_zone(char zone[PLAT_ZONE_BYTES], const wchar_t *key, bool dayli
             continue;
         if (zones[i].key[at] != '\0' || key[at] != L'\0')
             continue;
-        if (!daylight || zones[i].daylight != NULL) {
-            apr_cpystrn(zone, daylight ? zones[i].daylight : zones[i].standard, PLAT_ZONE_BYTES);
+        if (!is_daylight || zones[i].daylight != NULL) {
+            apr_cpystrn(zone, is_daylight ? zones[i].daylight : zones[i].standard, PLAT_ZONE_BYTES);
             return;
         }
     }
@@ -172,7 +172,7 @@ bool plat_local_time(plat_local_time_t *local, int64_t wall_ms)
     DWORD tz_length;
     char tz[64];
     int minutes_east;
-    bool daylight;
+    bool is_daylight;
 
     tz_length = GetEnvironmentVariableA("TZ", tz, sizeof(tz));
     if (tz_length > 0 && tz_length < sizeof(tz) && read_tz(tz, local->zone, &minutes_east)) {
@@ -188,8 +188,8 @@ bool plat_local_time(plat_local_time_t *local, int64_t wall_ms)
         return false;
     set_parts(local, &parts);
     minutes_east = (int)((put_together(&parts) - put_together(&utc)) / 60000);
-    daylight =
+    is_daylight =
         rules.DaylightDate.wMonth != 0 && minutes_east == -(int)(rules.Bias + rules.DaylightBias);
-    name_zone(local->zone, zone.TimeZoneKeyName, daylight, minutes_east);
+    name_zone(local->zone, zone.TimeZoneKeyName, is_daylight, minutes_east);
     return true;
 }
