@@ -114,8 +114,8 @@ static const char *print_keys(const port_keys_t *keys, const zk_member_t *member
 
 /* The `lines` of KEYS, which FILE has or lacks, beside SELF, the line of this server, which has that port.  Upstream
  * drops the keys.  A file of `join` keeps what agrees with SELF, and gets a plain address that SELF restricts: a
- * server that leaves and joins again would otherwise take clients from everywhere.  Every file keeps the keys of a
- * secure port, with the values of SELF: Java before 3.10 knows only those. */
+ * server that leaves and joins again would otherwise take clients from everywhere.  It keeps the keys of a secure port
+ * that it has, with the values of SELF. */
 static const char *beside_line(const port_keys_t *keys, const zk_config_t *file, bool is_of_join,
                                const zk_member_t *self, apr_pool_t *pool)
 {
@@ -126,7 +126,7 @@ static const char *beside_line(const port_keys_t *keys, const zk_config_t *file,
     bool is_open = zk_host_is_wildcard(listed_host);
     int64_t number;
 
-    if (keys->secure ? port == NULL : !is_of_join)
+    if (!is_of_join || (keys->secure && port == NULL))
         return "";
     if (port != NULL && zk_value_parse_int(port, &number, listed_port, listed_port) &&
         (host != NULL ? strcmp(zk_host_plain(host, pool), listed_host) == 0 : is_open))

@@ -208,9 +208,16 @@ static void a_port_that_a_change_closes_stays_closed(void)
     CU_ASSERT_EQUAL(after_saving(";2181")->secure_client_port, -1);
 }
 
-static void the_key_of_a_secure_port_follows_the_line_and_outlasts_it(void)
+static void the_key_of_a_secure_port_moves_into_the_line(void)
 {
     load("secureClientPort=2281\nserver.1=a:1:2;2181\nserver.2=b:1:2\n");
+    CU_ASSERT_EQUAL(after_saving(";2181;2282")->secure_client_port, 2282);
+    CU_ASSERT_PTR_NULL(strstr(text_of("zoo.cfg"), "secureClientPort"));
+}
+
+static void the_key_of_a_secure_port_follows_the_line_and_outlasts_it(void)
+{
+    load("secureClientPort=2281\nserver.1=a:1:2;2181\nserver.2=b:1:2\n" ZK_CONFIG_JOIN_MARK "\n");
     CU_ASSERT_EQUAL(after_saving(";2181;2282")->secure_client_port, 2282);
     CU_ASSERT_EQUAL(after_saving(";2181")->secure_client_port, 2282);
 }
@@ -295,6 +302,7 @@ static const zk_test_t tests[] = {
     {"a secure port must agree with its key", a_secure_port_must_agree_with_its_key},
     {"the key of a secure port follows the line and outlasts it",
      the_key_of_a_secure_port_follows_the_line_and_outlasts_it},
+    {"the key of a secure port moves into the line", the_key_of_a_secure_port_moves_into_the_line},
     {"a port that a change closes stays closed", a_port_that_a_change_closes_stays_closed},
     {"ports that the list of the leader lacks become keys",
      ports_that_the_list_of_the_leader_lacks_become_keys},
