@@ -19,12 +19,15 @@ _LIBRARIES = (('org.slf4j', 'slf4j-simple', '2.0.13'), ('org.slf4j', 'slf4j-api'
 # What the binary distribution of REFERENCE adds for the admin port and the Prometheus port.
 _HTTP = (('org.eclipse.jetty', 'jetty-servlet', '9.4.58.v20250814'), ('com.fasterxml.jackson.core', 'jackson-databind', '2.22.2'),
          ('org.apache.zookeeper', 'zookeeper-prometheus-metrics', '3.9.3'))  # Maven has no build of it for REFERENCE
+# Optional since 3.10, and needed for TLS.
+_NETTY = (('io.netty', 'netty-handler', '4.1.138.Final'), ('io.netty', 'netty-transport-native-epoll', '4.1.138.Final'))
 _failures = {}  # by version, so that only one test waits for an unreachable repository
 
 
 def _download(version, folder, more):
     """Returns the reason of a failure, or None."""
-    artifacts = (('org.apache.zookeeper', 'zookeeper', version), *_LIBRARIES, *more)
+    netty = _NETTY if tuple(map(int, version.split('.'))) >= (3, 10) else ()
+    artifacts = (('org.apache.zookeeper', 'zookeeper', version), *_LIBRARIES, *netty, *more)
     (folder / 'pom.xml').write_text(_POM % ''.join(_DEPENDENCY % artifact for artifact in artifacts))
     try:
         with network.of_the_machine():

@@ -84,7 +84,8 @@ typedef struct zk_long_read {
 
     /* multiRead */
     zk_reader_t ops; /* at the next one, in `body` */
-    int32_t ops_left;
+    int32_t ops_count, ops_left;
+    int64_t payload_bytes; /* of the values and names so far */
     size_t count_at;    /* of that list, in the last of the kept parts */
     size_t kept_parts;  /* what the answer had before the list that is read */
     size_t kept_size;   /* of the last of them */
@@ -163,6 +164,7 @@ static void add_text(zk_long_read_t *read, zk_str_t text)
     size = zk_buffer_size(part);
     zk_write_str(part, text);
     zk_reply_parts_count(&read->reply, part, size);
+    read->payload_bytes += (int64_t)(sizeof(int32_t) + zk_str_size(text));
     read->count++;
 }
 
@@ -313,6 +315,13 @@ static void begin_multi(zk_long_read_t *read, zk_reader_t reader)
     zk_arena_destroy(arena);
     if (read->is_broken)
         read->ops_left = 0;
+    read->ops_count = read->ops_left;
+}
+
+static bool exceeds_multi_limits(const zk_long_read_t *read)
+{
+    return read->type == ZK_OP_MULTI_READ &&
+           zk_read_exceeds_multi_limits(read->replica, read->ops_count, read->payload_bytes);
 }
 
 /* Add the result of the next operation; a long list is left to a scan.  Returns the cost; -1: the
@@ -344,6 +353,7 @@ static int64_t add_operation(zk_long_read_t *read)
         read->kept_size = size;
     }
     zk_reply_parts_count(&read->reply, part, size);
+    read->payload_bytes += one.payload_bytes;
     read->ops_left--;
     return one.cost;
 }
@@ -370,6 +380,8 @@ static bool read_multi(zk_long_read_t *read)
 {
     int64_t left = read->replica->options.read_step_cost;
 
+    if (exceeds_multi_limits(read))
+        return false;
     if (read->scan != NULL) {
         if (scan_on(read))
             return true;
@@ -442,6 +454,15 @@ static void warn_of_size(const zk_long_read_t *read)
             (int)((read->reply.bytes > limit ? read->reply.bytes : limit) >> 20));
 }
 
+static void replace_by_error(zk_long_read_t *read, zk_code_t code)
+{
+    zk_reply_parts_clear(&read->stats);
+    zk_reply_parts_clear(&read->values);
+    zk_reply_parts_clear(&read->reply);
+    put_header(read);
+    zk_reply_parts_put(&read->reply, ERR_OFFSET, code);
+}
+
 /* Everything is read: complete the answer. */
 static void complete(zk_long_read_t *read)
 {
@@ -455,12 +476,12 @@ static void complete(zk_long_read_t *read)
     }
     if (read->is_too_long && read->client->knows_keeper)
         warn_of_size(read);
-    if (read->type == ZK_OP_MULTI_READ && !read->is_broken) {
+    if (exceeds_multi_limits(read)) {
+        replace_by_error(read, ZK_CODE_BAD_ARGUMENTS);
+    } else if (read->type == ZK_OP_MULTI_READ && !read->is_broken) {
         end_multi(read);
     } else if (read->is_too_long || read->is_broken || read->is_forbidden) {
-        zk_reply_parts_clear(&read->reply);
-        put_header(read);
-        zk_reply_parts_put(&read->reply, ERR_OFFSET, read->is_forbidden ? ZK_CODE_NO_AUTH : ZK_CODE_MARSHALLING_ERROR);
+        replace_by_error(read, read->is_forbidden ? ZK_CODE_NO_AUTH : ZK_CODE_MARSHALLING_ERROR);
     } else {
         end_list(read);
     }

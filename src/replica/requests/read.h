@@ -32,6 +32,7 @@ typedef struct zk_read {
     zk_buffer_t *bytes;          /* the answer is appended here */
     size_t mark;                 /* multiRead: where it begins */
     int64_t earlier_bytes;       /* of the answer, which are elsewhere */
+    int64_t payload_bytes;       /* multiRead: of the values and lists that were appended to `bytes` */
     int64_t cost;                /* so far, in the units of options.read_step_cost */
     bool is_long;                /* it costs more than one step may */
     const zk_znode_t *long_list; /* multiRead: the list of its children has to follow */
@@ -40,6 +41,9 @@ typedef struct zk_read {
 /* Append the result of OP, part of a multiRead.  False, and nothing appended, if the multiRead ends here with an
  * error. */
 bool zk_read_put_operation(zk_read_t *read, const zk_multi_op_t *op);
+
+/* Does a multiRead of OPERATIONS, whose values and lists have PAYLOAD_BYTES, exceed a configured limit? */
+bool zk_read_exceeds_multi_limits(const zk_replica_t *replica, int32_t operations, int64_t payload_bytes);
 
 /* Append the result of an operation of TYPE in a multiRead of CLIENT that has failed with CODE. */
 void zk_read_put_failure(zk_buffer_t *bytes, const zk_replica_client_t *client, int32_t type, zk_code_t code);
