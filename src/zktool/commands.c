@@ -174,7 +174,7 @@ static const command_t check = {
                 "Exit code 0: no problems; 1: problems, but a server would start; 2: it would not start.\n"
                 "With --for java, 0: nothing is lost; 1: a loss, or an unverified setting; 2: it would not start.\n",
      .options = {ZK_OPTIONS({"--for", "java", "report what ZooKeeper would delete, reject or need", 0},
-                            {"--release", "VERSION", "its release, 3.4 or later (default: 3.9)", 0})},
+                            {"--release", "VERSION", "its release, 3.4 to 3.10 (default: 3.9)", 0})},
      .examples = "zktool check conf/zoo.cfg\nzktool check --for java --release 3.8 conf/zoo.cfg\n"},
     .run = zk_tool_check};
 

@@ -81,6 +81,20 @@ def test_a_record_before_the_snapshot(ours, roll_back, release, op, size, error)
     roll_back(server, release, error)
 
 
+def test_a_deep_tree_needs_a_release_that_writes_snapshots_without_recursion(build, ours, roll_back):
+    server = Server(ours).start()
+    Client(server).do_all(w.CREATE, (w.create('/a' * depth) for depth in range(1, 1101)))
+    assert '1100 levels deep' in check(build, server, '3.9.6', LOSS)
+    roll_back(server, '3.10.0')
+
+
+@pytest.mark.parametrize('setting, code', [(None, OK), ('false', OK), ('true', LOSS)])
+def test_release_3_10_has_an_admin_port_only_on_request(build, ours, setting, code):
+    server = Server(ours).start()
+    server.cfg['admin.enableServer'] = setting
+    assert ('admin port' in check(build, server, '3.10.0', code)) == (code == LOSS)
+
+
 def test_the_record_limit_of_each_release(ours, roll_back):
     server = Server(ours, {'jute.maxbuffer': 2000000}).start()
     Client(server).create('/a', bytes(1500000))
