@@ -265,7 +265,15 @@ def test_a_ticket_proves_its_principal(server_of_realm, ticket, user, is_mutual,
     assert names(client) == ['sasl:%s@EXAMPLE.COM' % name]
 
 
+def test_a_ticket_does_not_prove_the_identity_that_it_asks_for(server_of_realm, ticket):
+    """CVE-2026-100252."""
+    client = Client(server_of_realm)
+    assert log_in_by_ticket(client, ticket('alice'), b'super') == (w.OK, None)
+    assert names(client) == ['sasl:alice@EXAMPLE.COM']
+
+
 def test_a_principal_without_a_rule_is_refused(ours, realm, rules, ticket):
+    """CVE-2026-100252 gave such a principal the identity that it asked for."""
     client = Client(serve_realm(ours, realm, rules))
     assert log_in_by_ticket(client, ticket('mallory'), b'alice') == REFUSED
     assert_closed(client)
