@@ -5,6 +5,7 @@ from pathlib import Path
 import pytest
 
 from ensemble import steps
+from ensemble.lists import Reconfigurable
 from harness import programs, releases
 from harness.client import Client
 from harness.processes import dialogue
@@ -13,7 +14,7 @@ from harness.trees import same_tree
 
 RELEASES = [pytest.param('3.4.14', marks=pytest.mark.apart('ZooKeeper 3.4 has no TLS')),
             *(pytest.param(release, marks=pytest.mark.long) for release in ('3.5.10', '3.6.4', '3.7.2', 'debian', '3.8.6')),
-            releases.REFERENCE]
+            releases.REFERENCE, '3.10.0']
 
 
 @pytest.mark.parametrize('release', RELEASES)
@@ -41,6 +42,23 @@ def test_three_java_servers_are_replaced_under_load_and_put_back(ours, java, rel
             steps.wait_until_safe_to_restart(ensemble)
     # 3.4 has /zookeeper/config only if it has loaded a newer snapshot, which shows in the stat of the parent.
     steps.assert_nothing_lost(ensemble, load, sessions_kept=True, left_out='zookeeper' if release == '3.4.14' else None)
+
+
+def test_the_list_changes_during_a_migration_from_3_10_and_its_rollback(ours, java):
+    ensemble = Reconfigurable([java] * 3)
+    for member in ensemble:
+        member.java_classpath = releases.classpath('3.10.0')
+    load = steps.load_on(ensemble.start())
+    for kind in (ours, java):
+        for member in steps.leader_last(ensemble):
+            member.stop()
+            ensemble.settle()
+            member.launch(kind)
+            ensemble.settle()
+            ensemble.change(joining=[member.sid])  # the same line in a new version of the list
+            load.wait_for_progress()
+            steps.wait_until_safe_to_restart(ensemble)
+    steps.assert_nothing_lost(ensemble, load, sessions_kept=True)
 
 
 def assert_one_list(ensemble, has_version):
