@@ -19,15 +19,7 @@ set(zk_in_archive COMPONENT archive EXCLUDE_FROM_ALL)
 install(TARGETS archive RUNTIME DESTINATION bin ${zk_in_archive})
 install(PROGRAMS ${zk_scripts} DESTINATION bin ${zk_in_archive})
 zk_install_launcher(java/bin bin ${zk_in_archive})
-install(DIRECTORY ${PROJECT_SOURCE_DIR}/conf/ DESTINATION conf ${zk_in_archive} PATTERN zoo_sample.cfg EXCLUDE)
-# Tutorials start the sample unchanged as an ordinary user, or replace ZooKeeper's path in it.
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/conf/zoo_sample.cfg)
-file(READ ${PROJECT_SOURCE_DIR}/conf/zoo_sample.cfg zk_sample)
-string(REPLACE "\ndataDir=/var/lib/paddock\n"
-  "\n# The system empties /tmp: name another folder for data that matters.\ndataDir=/tmp/zookeeper\n"
-  zk_sample "${zk_sample}")
-file(WRITE ${PROJECT_BINARY_DIR}/archive/zoo_sample.cfg "${zk_sample}")
-install(FILES ${PROJECT_BINARY_DIR}/archive/zoo_sample.cfg DESTINATION conf ${zk_in_archive})
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/conf/ DESTINATION conf ${zk_in_archive})
 zk_install_help(share/man share ${zk_in_archive})
 install(PROGRAMS ${PROJECT_SOURCE_DIR}/unix/init/paddock.openrc DESTINATION share/openrc RENAME paddock ${zk_in_archive})
 zk_install_manual(manual ${zk_in_archive})

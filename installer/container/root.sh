@@ -85,7 +85,7 @@ add_adapters() {
 add_system() {
     mkdir -p "$root"/{dev,etc,proc,root,sys}
     mkdir -m 1777 "$root"/{conf,data,datalog,logs,tmp}
-    cp "$root/opt/paddock/conf/zoo_sample.cfg" "$root/conf"
+    sed 's|^dataDir=.*|dataDir=/data|' "$root/opt/paddock/conf/zoo_sample.cfg" >"$root/conf/zoo_sample.cfg"
     printf '%s\n' root:x:0:0::/root:/bin/bash zookeeper:x:1000:1000::/:/bin/bash bitnami:x:1001:0::/:/bin/bash \
         nobody:x:65534:65534::/:/bin/false >"$root/etc/passwd"
     printf '%s\n' root:x:0: zookeeper:x:1000: nogroup:x:65534: >"$root/etc/group"

@@ -15,6 +15,7 @@ from harness.client import Client
 from harness.ensemble import Ensemble
 from harness.processes import environment, run
 from harness.screen import Terminal
+from manual.pages import Page
 from packages.documents import assert_complete
 from packages.roots import Root
 
@@ -91,7 +92,8 @@ def unpacked(request, archive):
 
 def start(unpacked, lines=''):
     """Starts a new server with the sample and these LINES."""
-    unpacked.says('rm -rf /tmp/zookeeper && cp conf/zoo_sample.cfg conf/zoo.cfg')
+    configure, = (command.text for command in Page('docs/install.md').commands if command.text.endswith('>conf/zoo.cfg'))
+    unpacked.says('rm -rf data && ' + configure)
     with open(unpacked.path('conf/zoo.cfg'), 'a') as file:
         file.write(lines)
     cleanup.at_end(unpacked.says, 'zkServer.sh stop')
@@ -109,6 +111,7 @@ def test_the_archive_has_one_folder_with_the_manual_and_the_notices(archive, fol
     [top] = Path(folder).iterdir()
     assert top.name + '.tar.gz' == archive.name
     assert_complete(top, *LIBRARIES)
+    assert [path.name for path in top.glob('conf/*.cfg') if '/tmp' in path.read_text()] == []
     assert [each.name for each in members if each.uid != 0 or (each.mode & 0o026 != 0o004 and not each.issym())] == []
 
 
@@ -121,7 +124,7 @@ def test_the_steps_of_a_tutorial_work_with_the_console(unpacked):
     assert '<html' in web.ask(8080, '/').text
     assert json.loads(web.ask(8080, '/commands/ruok').text)['error'] is None
     assert 'STOPPED' in unpacked.says('bin/zkServer.sh stop')
-    assert '/zk_test' in unpacked.says('bin/zkTxnLogToolkit.sh /tmp/zookeeper/version-2/log.1')
+    assert '/zk_test' in unpacked.says('bin/zkTxnLogToolkit.sh data/version-2/log.1')
     assert unpacked.says('ls logs').startswith('zookeeper-zk-server-')
 
 

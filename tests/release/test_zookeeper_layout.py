@@ -14,15 +14,17 @@ pytestmark = pytest.mark.needs('dpkg')  # implies GNU tar
 
 SCRIPT = options.ROOT + '/installer/archive/zookeeper-layout.sh'
 NAME = 'paddock-1.2.3-linux-arm64'
+SAMPLE = 'conf/zoo_sample.cfg'
 
 
 @pytest.fixture
 def archive(folder):
     top = Path(folder, NAME)
-    for name, mode in ('bin/zkserver', 0o755), ('java/bin/java', 0o755), ('conf/zoo_sample.cfg', 0o644):
+    for name, mode in ('bin/zkserver', 0o755), ('java/bin/java', 0o755), (SAMPLE, 0o644):
         (top / name).parent.mkdir(parents=True)
         (top / name).write_text(name)
         (top / name).chmod(mode)
+    (top / SAMPLE).write_bytes(Path(options.ROOT, SAMPLE).read_bytes())
     (top / 'bin/zkcli').symlink_to('zkserver')
     run('tar', '--mtime=@1000000000', '--mode=go-w,a+rX', '-czf', 'a download.tgz', NAME, cwd=folder)
     return Path(folder, 'a download.tgz')
@@ -38,13 +40,16 @@ def members(path, top):
                 (each.type, each.mode, each.linkname, each.isfile() and tar.extractfile(each).read()) for each in tar}
 
 
-def test_only_the_top_directory_and_the_readme_differ(archive, folder):
+def test_only_the_top_directory_the_readme_and_the_data_directory_of_the_sample_differ(archive, folder):
     result = repackage('--zookeeper', '3.8.4', archive, folder + '/new directory')
     assert result == Path(folder, 'new directory/paddock-1.2.3-zookeeper-3.8.4-layout-arm64.tar.gz')
     found = members(result, 'apache-zookeeper-3.8.4-bin')
     _, mode, _, readme = found.pop('README.md')
     assert mode == 0o644 and readme.startswith(b'# Paddock 1.2.3\n')
-    assert found == members(archive, NAME)
+    original = members(archive, NAME)
+    ours, theirs = (set(re.findall(rb'(?m)^\w.*', each.pop(SAMPLE)[3])) for each in (original, found))
+    assert (ours - theirs, theirs - ours) == ({b'dataDir=/var/lib/paddock'}, {b'dataDir=/tmp/zookeeper'})
+    assert found == original
 
 
 def test_the_default_is_the_zookeeper_version_that_the_server_reports(archive, folder):
