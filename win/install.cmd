@@ -28,6 +28,7 @@ if not "%ERRORLEVEL%"=="0" goto unprotected
 
 echo.
 echo Paddock is installed in "%DEST%". Its configuration is conf\zoo.cfg.
+echo A new configuration accepts only clients on this machine, until you remove its clientPortAddress.
 echo.
 build\bin\zkserver.exe status build\conf\zoo.cfg >nul 2>nul
 if not "%ERRORLEVEL%"=="0" goto service

@@ -41,10 +41,6 @@ if errorlevel 1 goto end
 set "IS_NEW="
 if not exist %CONFIG% set "IS_NEW=1"
 if defined IS_NEW build\bin\zksetup.exe configure "%CONFIG_HOME%" %PORT% "%STATE%\data"
-if defined IS_NEW if exist %CONFIG% (
-    >>%CONFIG% echo clientPortAddress=127.0.0.1
-    >>%CONFIG% echo listenOnIPv6Loopback=true
-)
 build\bin\zkserver.exe start %CONFIG%
 if "%ERRORLEVEL%"=="0" goto serving
 if defined IS_NEW del %CONFIG%

@@ -80,6 +80,7 @@ Var Msi        ; 1: the MSI package runs this
 Var Given      ; 1: /SERVICE was given, or the page of options was answered
 Var Configured ; 1: conf\zoo.cfg is there, so port and data directory are its business
 Var ConfigPort ; what it says
+Var ConfigAddress
 Var ConfigData
 Var Installed  ; 1: the programs are there: this is an upgrade
 Var Existing   ; name of the service that runs conf\zoo.cfg, "" without
@@ -211,6 +212,7 @@ Function LookAround
     StrCpy $Configured 1
     !insertmacro Step 'describe "$INSTDIR" "$PLUGINSDIR\zoo.ini"'
     ReadINIStr $ConfigPort "$PLUGINSDIR\zoo.ini" "zoo" "port"
+    ReadINIStr $ConfigAddress "$PLUGINSDIR\zoo.ini" "zoo" "address"
     ReadINIStr $ConfigData "$PLUGINSDIR\zoo.ini" "zoo" "data"
     Call FindService
   ${EndIf}
@@ -247,6 +249,11 @@ Function Decide
     ${If} $R1 != ""
     ${AndIf} $R1 != $ConfigData
       Push "/DATA=$R1 is ignored: $INSTDIR\conf\zoo.cfg is there already and its data is in $ConfigData"
+      Call Tell
+    ${EndIf}
+    ${If} $Firewall = 1
+    ${AndIf} $ConfigAddress == "127.0.0.1"
+      Push "Other machines cannot use the client port until you remove clientPortAddress from $INSTDIR\conf\zoo.cfg and restart the server"
       Call Tell
     ${EndIf}
   ${EndIf}
@@ -439,7 +446,11 @@ Function PlaceFiles
 FunctionEnd
 
 Function MakeConfiguration
-  !insertmacro Step 'configure "$INSTDIR" $Port "$Data"'
+  ${If} $Firewall = 1
+    !insertmacro Step 'configure-open "$INSTDIR" $Port "$Data"'
+  ${Else}
+    !insertmacro Step 'configure "$INSTDIR" $Port "$Data"'
+  ${EndIf}
   ${If} $0 <> 0
     Push $1
     Call Complain

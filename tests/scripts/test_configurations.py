@@ -10,7 +10,7 @@ from subprocess import DEVNULL
 import pytest
 
 from harness import cleanup
-from harness.network import free_ports
+from harness.network import free_ports, is_listening, listening_on, loopback_addresses
 from harness.options import ROOT
 from harness.processes import run, spawn, wait_for_exit
 from harness.server import four_letter
@@ -213,6 +213,18 @@ def test_a_sample_configuration_would_start_a_server(home, sample):
     (home.conf / sample.name).write_text(text, encoding='latin-1')
     verdict = home.server('--check', home.shown(home.conf / sample.name)).stdout
     assert ': ok (' in verdict and (': ok (server ' in verdict) == bool(number)
+
+
+def test_the_samples_for_one_machine_listen_only_on_loopback(home, own_network):
+    for n in 1, 2, 3:
+        config = home.conf / f'zoo{n}.cfg'
+        config.write_text(Path(ROOT, 'conf', config.name).read_text().replace('/var/lib/paddock', str(home.root)))
+        home.server('initialize', f'--configfile={config}', f'--myid={n}')
+        home.server('start', config)
+    for n in 1, 2, 3:
+        home.server('status', '--wait', '60', home.conf / f'zoo{n}.cfg')
+        assert listening_on(2180 + n) == loopback_addresses()
+    assert not any(is_listening(port, '127.0.0.2') for first in (2888, 3888, 8081) for port in range(first, first + 3))
 
 
 def test_the_check_warns_of_a_folder_that_all_can_write(native, folder):

@@ -135,6 +135,7 @@ def test_the_installed_build_runs_the_service_and_the_pseudo_cluster_of_the_manu
     for command in service:
         if 'Mode: standalone' in enter(command):
             Client(2181).create('/订单')
+            assert listening_on(2181) == loopback_addresses()
             assert 'zookeeper' in enter('zkCli.cmd -server [::1]:2181 ls /')
             assert urlopen('http://127.0.0.1:8080/', timeout=wine.SLOW).status == 200
     assert (home / 'data/version-2/log.1').is_file()

@@ -13,7 +13,7 @@ from xml.etree import ElementTree
 import pytest
 
 from harness import wine
-from harness.network import free_port
+from harness.network import free_port, is_listening, listening_on, loopback_addresses
 from harness.processes import run
 from packages.documents import assert_complete
 from windows.home import Home, Window, serves
@@ -43,7 +43,7 @@ def test_a_port_that_is_none_or_in_use_is_refused_and_nothing_installed(setups, 
 def installation_brings_a_service_that_serves(setups, port):
     assert 'Paddock' not in system_path()
     setups.install(f'/PORT={port}', '/PATH=1', '/FIREWALL=1')
-    assert serves(port)
+    assert serves(port) and is_listening(port, '127.0.0.2')
     assert 'is installed in C:\\Program Files\\Paddock' in setups.told()
     assert "Mode: standalone\nService 'Paddock': running" in setups.server('status')
     assert f'clientPort={port}\n' in setups.config()
@@ -125,6 +125,15 @@ def test_an_installation_is_upgraded_removed_installed_again_and_purged(setups, 
     uninstalling_leaves_nothing_but_configuration_and_data(setups, port)
     another_service_gets_the_old_data_and_an_upgrade_finds_it(setups, port)
     uninstalling_with_the_data_lists_it_and_leaves_nothing(setups)
+
+
+def test_without_the_firewall_rule_the_server_listens_on_loopback_also_after_an_upgrade(setups, port):
+    setups.install(f'/PORT={port}')
+    assert serves(port) and listening_on(port) == loopback_addresses()
+    before = setups.config()
+    setups.install('/FIREWALL=1')
+    assert setups.config() == before and 'remove clientPortAddress' in setups.told()
+    setups.uninstall('/PURGE=1')
 
 
 def test_an_upgrade_adds_no_service_that_was_declined(setups, port):

@@ -82,6 +82,7 @@ apr_status_t data_read_config(data_config_t *config, const char *file, const cha
     if (rv != APR_SUCCESS)
         return rv;
     config->client_port = value_of(entries, "clientPort", NULL);
+    config->client_address = value_of(entries, "clientPortAddress", NULL);
     config->data_dir = data_place(value_of(entries, "dataDir", NULL), home, pool);
     config->data_log_dir = data_place(value_of(entries, "dataLogDir", NULL), home, pool);
     config->dynamic_file = absolute(value_of(entries, "dynamicConfigFile", NULL), home, pool);

@@ -17,6 +17,7 @@
 /* The values of a configuration, without the checks of a server; NULL if a key is missing. */
 typedef struct data_config {
     const char *client_port;
+    const char *client_address;
     const char *data_dir; /* absolute */
     const char *data_log_dir;
     const char *dynamic_file;
