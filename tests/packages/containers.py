@@ -73,6 +73,8 @@ class Container:
         yield 'hostname', self.hostname
         yield 'mount', '--bind', self.root, self.root
         yield 'mount', '-t', 'proc', 'proc', self.root / 'proc'
+        (self.root / 'dev/shm').mkdir(exist_ok=True)
+        yield 'mount', '-t', 'tmpfs', 'shm', self.root / 'dev/shm'
         for path, source in self.mounts.items():
             target = self.root / path[1:]
             target.parent.mkdir(parents=True, exist_ok=True)

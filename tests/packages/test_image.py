@@ -402,7 +402,8 @@ def test_a_volume_at_conf_keeps_the_list_itself(container):
     assert has_observer(container(RECONFIG, mounts={'/conf': conf}))
 
 
-def test_reconfig_keeps_passwords_off_the_data_volume_and_zoo_cfg_in_conf(container, authority):
+@pytest.mark.parametrize('read_only', [False, True], ids=['writable', 'read-only'])
+def test_a_zoo_cfg_on_the_data_volume_has_no_passwords(container, authority, read_only):
     zoo = container({**RECONFIG, 'ZOO_ENABLE_AUTH': 'yes', 'ZOO_CLIENT_USER': 'ann', 'ZOO_CLIENT_PASSWORD': 'hush-hush',
                      'ZOO_CFG_SASLAuthenticationProvider_superPassword': 'hush-\'s "super"\\=',
                      'ZOO_ENABLE_PROMETHEUS_METRICS': 'yes', 'ZOO_CFG_metricsProvider_httpsPort': 7443,
@@ -411,13 +412,49 @@ def test_reconfig_keeps_passwords_off_the_data_volume_and_zoo_cfg_in_conf(contai
                      'ZOO_CFG_metricsProvider_ssl_trustStore_location': '/tls/ca.pem',
                      'ZOO_TLS_CLIENT_ENABLE': 'yes', 'ZOO_TLS_CLIENT_KEYSTORE_FILE': '/tls/server.p12',
                      'ZOO_TLS_CLIENT_KEYSTORE_PASSWORD': '\\u%04x%s' % (ord(PASSWORD[0]), PASSWORD[1:]),
-                     'ZOO_TLS_CLIENT_TRUSTSTORE_FILE': '/tls/ca.pem'}, mounts={'/tls': authority.home}).start()
+                     'ZOO_TLS_CLIENT_TRUSTSTORE_FILE': '/tls/ca.pem'}, mounts={'/tls': authority.home}, read_only=read_only).start()
     zoo.exec('zkCli.sh', 'reconfig', '-add', OBSERVER)
-    assert 'Mode: leader' in zoo.exec('zkServer.sh', 'status', '/conf/zoo.cfg')
+    assert zoo.stop() == 0
+    assert 'Mode: leader' in zoo.start().exec('zkServer.sh', 'status', *[] if read_only else ['/conf/zoo.cfg'])
+    assert OBSERVER in zoo.exec('zkcli', 'config')
     zoo.exec('grep', '-r', '-e', 'hush-', '-e', PASSWORD[1:], '/data', code=1)
     zoo.port = 3181
     create(zoo, '/a', tls=authority.context('server'), login=('super', 'hush-\'s "super"='))
     assert is_listening(7443, zoo.host)
+
+
+def with_login(container, password, mounts, number=1):
+    return container({'ZOO_ENABLE_AUTH': 'yes', 'ZOO_CLIENT_USER': 'ann', 'ZOO_CLIENT_PASSWORD': password}, mounts=mounts,
+                     read_only=True, user=4711, number=number)
+
+
+def test_containers_that_share_their_memory_keep_their_own_passwords_off_their_volumes(container):
+    shared, earlier = volume(mode=0o1777), volume()
+    (earlier / 'paddock-conf').mkdir()
+    (earlier / 'paddock-conf/server-of-variables.jaas').write_text('hush-0')
+    run('chown', '-R', '4711', earlier)
+    both = [with_login(container, f'hush-{n}', {'/dev/shm': shared, '/data': data}, n).start()
+            for n, data in ((1, earlier), (2, volume(4711)))]
+    for zoo in both:
+        zoo.exec('zkcli', '-q', 'create', '/a')
+        zoo.exec('grep', '-r', 'hush-', '/data', code=1)
+    assert [path.stat().st_mode & 0o777 for path in shared.iterdir()] == [0o700] * 2
+
+
+def test_a_command_that_runs_the_entry_point_again_keeps_passwords_off_the_volume(container):
+    zoo = with_login(container, 'hush-hush', {})
+    zoo.user, zoo.command = 0, ['sh', '-c', 'exec /docker-entrypoint.sh zkServer.sh start-foreground']
+    zoo.start().exec('zkcli', '-q', 'create', '/a')
+    zoo.exec('grep', '-r', 'hush-', '/data', code=1)
+
+
+def test_passwords_without_a_place_in_memory_prevent_the_start(container):
+    assert 'mount a tmpfs at /conf' in with_login(container, 'hush', {'/dev/shm': volume()}).finish(3)
+    container(mounts={'/dev/shm': volume()}, read_only=True, user=4711).start()
+
+
+def test_the_sample_keeps_its_data_on_the_volume(image):
+    assert keys_of((image.root / 'conf/zoo_sample.cfg').read_text())['dataDir'] == '/data'
 
 
 def test_the_new_container_of_a_removed_server_starts_without_a_vote(container):

@@ -3,6 +3,10 @@
 #
 # Where /conf cannot be written, the entry point writes into a folder beside the data; for `reconfig` it also links to
 # that file.  A process of `docker exec` has none of the variables that the entry point sets, and looks there itself.
+
+# Prints the directory for the passwords of a zoo.cfg beside the data.  Several containers may share /dev/shm.
+paddock_secrets_of() { echo "/dev/shm/paddock-$(stat -L -c %d-%i "$1")"; } # DATA_DIRECTORY
+
 [ "${ZOOCFGDIR:-/conf}" != /conf ] || export ZOOCFGDIR="${ZOO_CONF_DIR:-/conf}"
 if [ "$ZOOCFGDIR" = /conf ] && [ ! -e /conf/zoo.cfg ] && [ -e /opt/bitnami/zookeeper/conf/zoo.cfg ]; then
     export ZOOCFGDIR=/opt/bitnami/zookeeper/conf # chosen by /run.sh
@@ -14,8 +18,8 @@ if [ -z "${ZOOCFG:-}" ] && [ -L "$ZOOCFGDIR/zoo.cfg" ]; then
 elif [ -z "${ZOOCFG:-}" ] && [ ! -e "$ZOOCFGDIR/zoo.cfg" ]; then
     for paddock_data in /var/lib/zookeeper/data /bitnami/zookeeper/data "${ZOO_DATA_DIR:-/data}"; do
         if [ -e "$paddock_data/paddock-conf/zoo.cfg" ]; then
-            paddock_written=$paddock_data/paddock-conf
-            export ZOOCFG="$paddock_written/zoo.cfg"
+            paddock_written=$(paddock_secrets_of "$paddock_data")
+            export ZOOCFG="$paddock_data/paddock-conf/zoo.cfg"
         fi
     done
 fi

@@ -18,28 +18,14 @@ withhold_vote() { # DATA_DIRECTORY REASON
 
 outlives_container() { is_mounted "$1" && [[ -z ${is_temporary[$(realpath "$1")]:-} ]]; } # DIRECTORY
 
-# zoo.cfg has Java's escape sequences, and a password file or a property has none.
-unescape() { printf %b "$(sed -E 's/(\\[\\tnrfu])|\\(.)/\1\2/g' <<<"$1")"; } # VALUE
-
 # The server saves a new list beside zoo.cfg, and refers to it there.  If that directory is lost with the container, put
-# zoo.cfg beside the data, and set `link` to its usual path.  The passwords stay in the container.
+# zoo.cfg beside the data, and set `link` to its usual path.
 place_config() {
-    local key kept=${value[dataDir]}/paddock-conf/zoo.cfg
+    local kept=${value[dataDir]}/paddock-conf/zoo.cfg
     [[ -z $spare && " ${keys[*]}" = *' server.'* && -w ${config%/*} ]] && ! outlives_container "${config%/*}" || return 0
     [[ ${value[reconfigEnabled]:-} = [TtYy1]* ]] || grep -qs ^dynamicConfigFile= "$kept" || return 0
     [[ $kept = /* ]] || kept=$PWD/$kept
     link=$config config=$kept spare=yes
-    for key in "${keys[@]}"; do
-        if [[ $key =~ (^|\.)ssl\..*Store\.password$ && ${value[$key]} ]]; then
-            write "${link%/*}/$key" 077 "$(unescape "${value[$key]}")"
-            put_default "${key}Path" "$(realpath "${link%/*}/$key")"
-        elif [[ $key = *.superPassword ]]; then
-            define_exactly "zookeeper.${key#zookeeper.}" "$(unescape "${value[$key]}")"
-        else
-            continue
-        fi
-        left_out+=(["$key"]=yes)
-    done
 }
 
 is_unchanged() { [[ $(grep -E "$1" "$config.first" | sort) = "$(grep -E "$1" <<<"$2" | sort)" ]]; } # FORM TEXT
