@@ -212,3 +212,27 @@ void plat_file_deny_others(const char *path)
         (void)fchmod(descriptor, info.st_mode & (S_IRWXU | S_IRWXG));
     close(descriptor);
 }
+
+void plat_file_keep_for_server(const char *path, const char *data_dir)
+{
+    int descriptor = open(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+    struct stat file, data;
+
+    if (descriptor < 0)
+        return;
+    /* Whoever can write the directory can exchange the file, and must gain no private or linked one. */
+    if (fstat(descriptor, &file) == 0 && S_ISREG(file.st_mode) && file.st_nlink == 1 && (file.st_mode & S_IROTH) != 0) {
+        mode_t mode = file.st_mode & (S_IRWXU | S_IRWXG);
+        bool is_known = data_dir != NULL && stat(data_dir, &data) == 0;
+        bool has_owner = is_known && (file.st_uid == data.st_uid ||
+                                      (file.st_uid == 0 && fchown(descriptor, data.st_uid, (gid_t)-1) == 0));
+        /* The server may also write the directory by way of its group, as on a volume of Kubernetes. */
+        bool needs_group = is_known && data.st_gid != 0 && data.st_gid != file.st_gid &&
+                           (!has_owner || (data.st_mode & S_IWGRP) != 0);
+
+        if (needs_group && fchown(descriptor, (uid_t)-1, data.st_gid) == 0)
+            mode = (mode & S_IRWXU) | S_IRGRP;
+        (void)fchmod(descriptor, mode);
+    }
+    close(descriptor);
+}

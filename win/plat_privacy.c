@@ -112,3 +112,9 @@ void plat_file_deny_others(const char *path)
 {
     (void)path;
 }
+
+void plat_file_keep_for_server(const char *path, const char *data_dir)
+{
+    (void)path;
+    (void)data_dir;
+}

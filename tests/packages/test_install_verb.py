@@ -118,6 +118,14 @@ def test_other_accounts_read_no_data(machine):
     assert_files('install', machine.path('/srv/data'), machine.path('/opt/one/conf'))
 
 
+def test_the_service_reads_the_private_file_of_a_join_without_a_start(machine):
+    configure(machine, '/srv/data', config='/srv/conf/zoo.cfg')
+    machine.run(f'ZKSERVER_AUTH=super:secret {SERVER} join --first --no-start --address 127.0.0.1 /srv/conf/zoo.cfg')
+    machine.run(f'{SERVER} install /srv/conf/zoo.cfg && systemctl start paddock')
+    assert machine.says("stat -c '%U %a' /srv/conf/zoo.cfg") == 'paddock 640\n'
+    assert 'Mode: leader' in machine.says(f'runuser -u zk -- {SERVER} status --wait 60 /srv/conf/zoo.cfg')
+
+
 def test_nothing_is_installed_that_would_not_start(machine):
     install = SERVER + ' install'
     assert_refused(machine, f'runuser -u zk -- {install}', 'only root')

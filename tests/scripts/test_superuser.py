@@ -4,6 +4,7 @@ import os
 
 import pytest
 
+from harness import cleanup
 from harness.network import free_port
 from harness.screen import Terminal
 from harness.server import SUPER_DIGEST
@@ -11,7 +12,7 @@ from harness.waiting import let_pass, wait_for
 from scripts.test_joining import PASSWORD, Place
 from security.test_digest_users import digest
 
-SERVICE, OTHER = 4711, 4713
+SERVICE, ADMIN, OTHER = 4711, 4712, 4713
 WARNING = 'has a password hash, and every user of this machine can read it'
 
 
@@ -99,14 +100,35 @@ def test_the_service_account_starts_and_others_get_the_status(home, one):
 
 
 @pytest.mark.root
-@pytest.mark.parametrize('data_owner', [0, SERVICE])
-def test_a_file_that_another_account_may_need_keeps_its_mode_with_a_warning(home, one, data_owner):
-    os.chown(one.dir / 'data', data_owner, data_owner)
-    assert WARNING in one.join('--first', '--no-start').stderr
+@pytest.mark.parametrize('file_owner, data_owner, data_group, data_mode', [
+    (0, SERVICE, 0, 0o750), (0, 0, SERVICE, 0o770), (ADMIN, SERVICE, SERVICE, 0o750)], ids=['owner', 'group', 'foreign file'])
+def test_the_account_of_the_data_still_reads_the_private_file(home, one, file_owner, data_owner, data_group, data_mode):
+    os.chown(one.config, file_owner, file_owner)
+    os.chown(one.dir / 'data', data_owner, data_group)
+    (one.dir / 'data').chmod(data_mode)
+    assert WARNING not in one.join('--first', '--no-start').stderr and public_hashes(one) == []
+    home.run(*as_account(SERVICE), home.program, '--check', one.config)
+    assert one.config.stat().st_uid == (file_owner or data_owner)
+
+
+@pytest.mark.parametrize('is_first', [True, False], ids=['first', 'later'])
+@pytest.mark.parametrize('exists', [True, False], ids=['existing file', 'new file'])
+def test_a_join_without_a_start_leaves_no_public_hash(home, one, is_first, exists):
+    cleanup.at_end(os.umask, os.umask(0o022))
+    two = Place(home, 'two')
+    if exists:
+        two.write('maxClientCnxns=77\n')
+    if not is_first:
+        one.join('--first')
+    done = two.join('--first' if is_first else one.address, '--no-start')
+    assert SUPER_DIGEST in two.config.read_text() and public_hashes(two) == []
+    assert 'make that account the owner' in done.stdout and WARNING not in done.stderr
+
+
+def test_the_check_warns_about_a_public_hash(home, one):
+    one.join('--first', '--no-start')
+    one.config.chmod(0o644)
     assert WARNING in home.without_script('--check', one.config).stderr
-    home.server('start', one.config)
-    wait_for(lambda: b'dynamicConfigFile' in one.config.read_bytes(), 'the saved server list')
-    assert public_hashes(one) == ['zoo.cfg']
 
 
 def test_add_user_warns_about_a_world_readable_file(home, one):

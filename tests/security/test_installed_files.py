@@ -188,9 +188,9 @@ def test_other_accounts_probe_a_recovered_member(home):
 
 @pytest.mark.parametrize('is_public', [False, True], ids=['private zoo.cfg', 'public zoo.cfg'])
 def test_other_accounts_probe_a_member_whose_directory_join_has_closed(home, is_public):
-    """Without a start, root cannot know the server's account, and leaves zoo.cfg readable."""
     place = join(home, *['--no-start'] * is_public)
     if is_public:
+        place.config.chmod(0o644)
         home.server('start', place.config)
     wait_for(lambda: b'dynamicConfigFile' in place.config.read_bytes(), 'the saved server list')
     assert mode_of(home.root / 'data') == 0o750 and bool(mode_of(place.config) & 0o004) == is_public

@@ -5,10 +5,11 @@
 #include <string.h>
 #include <apr_strings.h>
 
+#include "base/plat_public.h"
+#include "base/plat_rights.h"
 #include "client/ask.h"
 #include "store/datadir.h"
 #include "zkserver/files.h"
-#include "zkserver/service/service.h"
 
 bool zk_join_test_files(const zk_join_t *join)
 {
@@ -130,17 +131,27 @@ static void tell_overridden(const zk_join_t *join)
     }
 }
 
+/* Without a start, the files do not show which account will run the server. */
+static void tell_owner(const zk_join_t *join)
+{
+    const char *file = join->instance->config_file;
+
+    if (join->plan->no_start && !plat_rights_are_ours() && !plat_file_is_public(file, join->pool))
+        zk_join_say(join, "%s has a password hash, so only its owner and group can read it. If the server runs under "
+                          "another account, make that account the owner", file);
+}
+
 bool zk_join_write_files(zk_join_t *join, const char *list_lines, const char *digest)
 {
-    bool runs_as_caller = !join->plan->no_start && join->plan->service == NULL &&
-                          zk_service_of_instance(join->instance, join->pool) == NULL;
     zk_note_t note = {""};
 
     if (zk_joiner_save(&join->self, join->data_dir, join->pool, &note) != APR_SUCCESS ||
         zk_member_write_config(join->instance->config_file, config_lines(join, list_lines, digest),
-                               join->data_dir, runs_as_caller, join->pool, &note) != APR_SUCCESS)
+                               join->data_dir, join->pool, &note) != APR_SUCCESS)
         return zk_join_refuse(join, "%s", note.text);
     zk_join_say(join, "wrote %s and %s/myid", join->instance->config_file, join->data_dir);
+    if (digest != NULL)
+        tell_owner(join);
     tell_overridden(join);
     return true;
 }

@@ -135,7 +135,7 @@ static apr_status_t write_all(const zk_cluster_t *cluster, const char *credentia
         lines = apr_pstrcat(pool, lines, line_of(member_at(cluster, i), pool), NULL);
     for (i = 0; i < cluster->members->nelts && rv == APR_SUCCESS; i++)
         rv = zk_member_write_config(member_at(cluster, i)->instance->config_file, lines,
-                                    member_at(cluster, i)->instance->data_dir, true, pool, note);
+                                    member_at(cluster, i)->instance->data_dir, pool, note);
     return rv;
 }
 

@@ -162,6 +162,28 @@ static bool provide_folder(zk_verbs_t *verbs, const zk_unit_t *unit, const char 
     return false;
 }
 
+static bool may_read(const char *user, const char *path)
+{
+    zk_note_t said = {""};
+
+    return PLAT_UNIT_RUN(&said, "runuser", "-u", user, "--", "test", "-r", path) == APR_SUCCESS;
+}
+
+/* `join --no-start` closes zoo.cfg to other accounts before the service has a user. */
+static bool provide_config(zk_verbs_t *verbs, const zk_unit_t *unit, const zk_config_t *config, zk_note_t *note)
+{
+    const char *text = apr_pstrmemdup(verbs->pool, config->text.data, zk_str_size(config->text));
+    bool is_joined = text != NULL && strstr(text, ZK_CONFIG_JOIN_MARK) != NULL;
+    zk_note_t said = {""};
+
+    if (!is_joined || !is_owned_by_root(unit->config_file) || may_read(unit->user, unit->config_file))
+        return true;
+    if (PLAT_UNIT_RUN(&said, "chown", "-h", "--", unit->user, unit->config_file) != APR_SUCCESS)
+        return fail(note, "cannot change the owner of", unit->config_file, &said);
+    fprintf(verbs->out, "%s is given to the user %s\n", unit->config_file, unit->user);
+    return true;
+}
+
 static bool check_as_user(const zk_unit_t *unit, apr_pool_t *pool, zk_note_t *note)
 {
     const char *const first[] = {"runuser", "-u", unit->user, "--", unit->program, "--check", unit->config_file};
@@ -184,10 +206,8 @@ static bool check_env_files(const zk_unit_t *unit, apr_pool_t *pool, zk_note_t *
 
     for (size_t i = 0; unit->script != NULL && i < sizeof(names) / sizeof(names[0]); i++) {
         const char *path = apr_pstrcat(pool, unit->env_dir, names[i], NULL);
-        zk_note_t said = {""};
 
-        if (zk_file_exists(path, pool) &&
-            PLAT_UNIT_RUN(&said, "runuser", "-u", unit->user, "--", "test", "-r", path) != APR_SUCCESS) {
+        if (zk_file_exists(path, pool) && !may_read(unit->user, path)) {
             zk_note(note, APR_SUCCESS, "the user %s cannot read '%s'", unit->user, path);
             return false;
         }
@@ -226,7 +246,8 @@ static bool prepare(zk_verbs_t *verbs, const zk_unit_t *unit, const zk_config_t 
     for (int i = 0; i < unit->needed->nelts; i++)
         if (!provide_folder(verbs, unit, APR_ARRAY_IDX(unit->needed, i, const char *), places, note))
             return false;
-    return check_as_user(unit, verbs->pool, note) && check_env_files(unit, verbs->pool, note);
+    return provide_config(verbs, unit, config, note) && check_as_user(unit, verbs->pool, note) &&
+           check_env_files(unit, verbs->pool, note);
 }
 
 void zk_unit_begin(zk_unit_t *unit, const plat_service_t *service, const plat_service_parameters_t *parameters,

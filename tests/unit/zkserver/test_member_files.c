@@ -25,7 +25,7 @@ static void write_config(const char *lines)
     zk_note_t note = {""};
 
     CU_ASSERT_EQUAL_FATAL(
-        zk_member_write_config(zk_test_path("conf/zoo.cfg"), lines, NULL, false, zk_test_pool(), &note),
+        zk_member_write_config(zk_test_path("conf/zoo.cfg"), lines, NULL, zk_test_pool(), &note),
         APR_SUCCESS);
 }
 
@@ -63,7 +63,7 @@ static void the_ports_are_published_if_other_accounts_cannot_read_myid(void)
     zk_test_write_text(file, "");
     (void)apr_file_perms_set(file, APR_FPROT_UREAD | APR_FPROT_UWRITE | APR_FPROT_GREAD | APR_FPROT_WREAD);
     CU_ASSERT_EQUAL(zk_verb_make_data_directory(data, pool, &note), APR_SUCCESS);
-    CU_ASSERT_EQUAL(zk_member_write_config(file, "a=1\n", data, false, pool, &note), APR_SUCCESS);
+    CU_ASSERT_EQUAL(zk_member_write_config(file, "a=1\n", data, pool, &note), APR_SUCCESS);
     CU_ASSERT_EQUAL(zk_file_exists(zk_test_path("zoo.cfg.ports"), pool), !plat_rights_are_ours());
 }
 
