@@ -86,7 +86,9 @@ set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${zk_unix}/paddoc
 zk_deb_install(server lib/systemd/system ${zk_deb_stage}/paddock.service ${zk_unix}/paddock@.service
   ${zk_unix}/paddock.target ${zk_unix}/paddock-backup.service ${zk_unix}/paddock-backup.timer)
 zk_deb_install(server lib/sysusers.d ${zk_unix}/paddock.sysusers RENAME paddock.conf)
-zk_deb_install(server /etc/paddock/default ${zk_deb}/server/zoo.cfg)
+# The file gets passwords and their hashes.  dpkg keeps the mode of an existing one.
+install(FILES ${zk_deb}/server/zoo.cfg DESTINATION /etc/paddock/default COMPONENT deb_server EXCLUDE_FROM_ALL
+  PERMISSIONS OWNER_READ OWNER_WRITE GROUP_READ)
 file(GLOB zk_samples CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/conf/*.cfg)
 zk_deb_install(server share/doc/paddock/examples ${zk_samples} ${zk_deb}/server/takeover.conf)
 zk_deb_install(server share/bash-completion/completions ${zk_unix}/completion/zkserver)

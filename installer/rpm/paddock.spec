@@ -7,6 +7,8 @@
 %global _binary_payload w6.gzdio
 %global _binary_filedigest_algorithm 8
 %global units /usr/lib/systemd/system
+%global zoo_cfg /etc/paddock/default/zoo.cfg
+%global saved_mode /etc/paddock/.mode-before-upgrade
 
 Name:           paddock
 Version:        %{paddock_version}
@@ -46,23 +48,35 @@ install -D -m 644 -t .%{units} "$source/unix/paddock@.service" "$source/unix/pad
 install -m 644 -t .%{units} "$source/unix/paddock-backup.service" "$source/unix/paddock-backup.timer"
 "$source/installer/default-unit.sh" >.%{units}/paddock.service
 install -D -m 644 "$source/unix/paddock.sysusers" usr/lib/sysusers.d/paddock.conf
-install -D -m 644 -t etc/paddock/default "$source/installer/deb/server/zoo.cfg"
+install -D -m 640 -t etc/paddock/default "$source/installer/deb/server/zoo.cfg"
+touch .%{zoo_cfg}.ports
 install -D -m 644 -t usr/share/licenses/paddock "$from/LICENSE.txt" "$from/NOTICES.txt"
 install -D -m 644 -t usr/share/doc/paddock/examples "$source"/conf/*.cfg
 cp -R "$from/manual" usr/share/doc/paddock
 cp -R "$from/share/man" "$from/share/bash-completion" usr/share
 gzip -9n usr/share/man/man?/*
 
+# rpm resets the mode of an unedited zoo.cfg, so an upgrade saves and restores it.
 %pre
 systemd-sysusers --replace=/usr/lib/sysusers.d/paddock.conf - <<'USERS'
 %(grep -v '^#' '%{paddock_source}/unix/paddock.sysusers')
 USERS
+if [ "$1" -gt 1 ] && [ -f %{zoo_cfg} ]; then
+    stat -L -c %%a %{zoo_cfg} >%{saved_mode} || :
+fi
 
 # As is usual with rpm, no server or timer is enabled or started.  The target starts the servers that the administrator enables.
 # The link puts zkserver into an ordinary user's PATH.  It is not a file of the package, because it would collide with
 # the binary where /usr/sbin is a link to /usr/bin.
 %post
 [ -e /usr/bin/zkserver ] || ln -s ../sbin/zkserver /usr/bin/zkserver || :
+# The server lists its ports there, for accounts that cannot read zoo.cfg.  An existing file or link stays.
+(umask 022 && set -C && true >%{zoo_cfg}.ports) 2>/dev/null || :
+if [ -f %{saved_mode} ]; then
+    # Not as root, because the server's account could replace the file with a link.
+    runuser -u paddock -- chmod "$(cat %{saved_mode})" %{zoo_cfg} 2>/dev/null || :
+    rm -f %{saved_mode}
+fi
 if [ "$1" -eq 1 ]; then
     systemctl --quiet --no-reload enable paddock.target || :
 fi
@@ -97,7 +111,8 @@ fi
 /usr/lib/sysusers.d/paddock.conf
 %dir /etc/paddock
 %dir %attr(0755, paddock, paddock) /etc/paddock/default
-%config(noreplace) %attr(0644, paddock, paddock) /etc/paddock/default/zoo.cfg
+%config(noreplace) %verify(not mode) %attr(0640, paddock, paddock) %{zoo_cfg}
+%ghost %verify(not user group) %attr(0644, paddock, paddock) %{zoo_cfg}.ports
 %license /usr/share/licenses/paddock
 %doc /usr/share/doc/paddock
 %doc /usr/share/man/man?/*

@@ -49,6 +49,20 @@ def test_other_accounts_read_no_data(machine):
     assert_files('deb', machine.path(DATA), machine.path('/etc/paddock'))
 
 
+def test_other_accounts_get_the_status_but_not_the_configuration(machine):
+    assert machine.says(f"stat -c '%U:%G %a' {CONFIG}") == 'paddock:paddock 640\n'
+    machine.run(f'sed -i s/2181/2191/ {CONFIG} && systemctl restart paddock && dpkg -i /var/cache/paddock_*.deb')
+    assert 'Permission denied' in machine.says(f'runuser -u nobody cat {CONFIG}', code=1)
+    for command in 'zkServer.sh status', 'zkserver status', 'zkserver live', 'zkserver ready', 'zkserver list':
+        assert 'standalone' in machine.user_says(command)
+
+
+def test_an_upgrade_keeps_the_mode_of_the_configuration(machine):
+    machine.path(CONFIG).chmod(0o644)
+    machine.install()
+    assert machine.says(f'stat -c %a {CONFIG}') == '644\n'
+
+
 def test_an_upgrade_keeps_data_and_changed_configuration(machine):
     machine.add_to_config('maxClientCnxns=77')
     pid = machine.shows('MainPID')

@@ -51,11 +51,16 @@ def test_an_upgrade_and_a_removal_keep_the_data(booted, rpms):
     assert booted.shows('ActiveState') == 'inactive'
     booted.run('systemctl enable --now paddock && systemctl is-enabled paddock.target')
     assert booted.says(f'ps -o user= -C zkserver && stat -c %U {CONFIG}').split() == ['paddock'] * 2
-    assert 'Mode: standalone' in booted.says('zkServer.sh status')
+    assert booted.says(f'stat -c %a {CONFIG}') == '640\n'
+    assert 'Mode: standalone' in booted.user_says('zkServer.sh status')
     booted.cli('create /kept from-the-start')
     store_secrets(lambda *words: booted.cli(' '.join(words)))
     assert_files('rpm', booted.path('/var/lib/paddock/default'), booted.path('/etc/paddock'))
     booted.cli('delete ' + PATH)  # the timer's backup has no password
+
+    booted.run(f'chmod 644 {CONFIG} && {RPM} -U --force {first}')  # rpm replaces a file that is not edited
+    assert booted.says(f'stat -c %a {CONFIG} && ls -A /etc/paddock').split() == ['644', 'default']
+    booted.run(f'chmod 640 {CONFIG}')
 
     booted.add_to_config('maxClientCnxns=77')
     pid = booted.shows('MainPID')
