@@ -9,6 +9,7 @@
 #include <sys/types.h>
 
 #include "base/plat.h"
+#include "base/plat_real_path.h"
 
 /* The variable in which plat_process_spawn tells a process the file that its output goes to. */
 #define PLAT_OUTPUT_VARIABLE "PADDOCK_OUTPUT_FILE"
@@ -28,9 +29,6 @@ void plat_kernel_name_thread(const char *name);
 
 /* Was SIGHUP ignored before plat_process_init, as under nohup? */
 bool plat_was_hangup_ignored(void);
-
-/* PATH without links, in POOL; NULL if PATH is NULL or missing. */
-const char *plat_real_path(const char *path, apr_pool_t *pool);
 
 /* The number of this process's descriptors, if FOLDER lists them; else -1. */
 int64_t plat_count_descriptors(const char *folder);

@@ -1,5 +1,6 @@
 """Tests that an import changes nothing where it might expose, lock out or wipe something, and lets the rest through."""
 
+import json
 import shutil
 from pathlib import Path
 
@@ -128,6 +129,26 @@ def test_a_protected_znode_is_not_created(team, directory, path):
     team.assert_rejected(f'{team.target}{path} had a stricter ACL', team.files / directory, team.target, way_on='--accept-acls')
 
 
+@pytest.mark.parametrize('way', ['link', 'marker'])
+def test_a_part_of_an_export_keeps_its_list_behind_a_link_or_its_own_marker(team, way):
+    team.export(SHOP)
+    part = team.files / 'db'
+    if way == 'link':
+        part = team.files.parent / 'current'
+        part.symlink_to('shop/db')
+    else:
+        (part / '.paddock-export').touch()
+    team.assert_rejected(f'{team.target}/password had a stricter ACL', part, team.target)
+
+
+def test_a_top_that_excludes_a_reader_of_its_parent_is_protected(team):
+    team.run('setAcl', team.cli.root, as_option(ALICES))
+    team.export({'': PRIVATE, '/key': PRIVATE})
+    team.assert_rejected(f'{team.target} had a stricter ACL', team.files, team.target)
+    team.create(team.target, {'': PRIVATE})
+    team.run('import', '-o', team.files, team.target)
+
+
 def test_a_public_part_of_a_directory_is_imported(team):
     team.export({**SHOP, '/a:b': OPEN, '/a:b/c': OPEN})
     team.run('import', team.files / 'a%3Ab', team.target)
@@ -165,8 +186,40 @@ def test_a_renamed_secret_is_not_published(team):
 def test_a_value_is_not_moved_to_more_readers(team, name):
     team.export({'': OPEN, '/limit': OPEN, '/vault': PRIVATE, '/vault/key': PRIVATE, '/vault/other': PRIVATE})
     (team.files / 'vault/key').rename(team.files / name)
-    team.assert_rejected(f'{team.source}/vault/key would be deleted, and its value', '--prune', team.files, team.source,
+    team.assert_rejected(f'{team.source}/vault/key is not in the input, and its value', '--prune', team.files, team.source,
                          way_on='--accept-acls')
+
+
+@pytest.mark.parametrize('option', ['-o', '-s'])
+def test_a_value_is_not_moved_to_more_readers_without_pruning(team, option):
+    team.export({'': OPEN, '/vault': PRIVATE, '/vault/key': PRIVATE, '/vault/other': PRIVATE})
+    (team.files / 'vault/key').rename(team.files / 'key')
+    team.assert_rejected(f'{team.source}/vault/key is not in the input', option, team.files, team.source, way_on='--accept-acls')
+
+
+def test_the_znodes_of_an_application_prevent_no_edit_and_no_new_file(team):
+    team.export({'': OPEN, '/limit': OPEN})
+    team.client.create(team.source + '/own', b'true', PRIVATE)
+    team.client.create(team.source + '/unreadable', b'new', [entry('alice')])
+    (team.files / 'limit').write_text('true')
+    (team.files / 'new').write_text('new')
+    team.run('import', '-o', team.files, team.source)
+    assert [team.client.get(team.source + path) for path in ('/limit', '/new')] == [b'true', b'new']
+
+
+def test_an_ephemeral_child_does_not_hide_a_rename(team):
+    team.export({'': OPEN, '/limit': OPEN, '/key': OPEN})
+    team.run('setAcl', team.source + '/key', as_option(PRIVATE))
+    team.client.create(team.source + '/key/lock', flags=w.EPHEMERAL)
+    (team.files / 'key').rename(team.files / 'renamed')
+    team.assert_rejected(f'{team.source}/key is not in the input', '--prune', team.files, team.source)
+
+
+def test_a_rename_in_a_file_without_acls_is_rejected(team):
+    team.create(team.source, {'': OPEN, '/limit': OPEN, '/key': PRIVATE})
+    lines = [json.dumps({'path': team.source + path, 'data': 'new'}) + '\n' for path in ('', '/limit', '/renamed')]
+    team.file = team.cli.write('by-hand', ''.join(lines).encode())
+    team.assert_rejected(f'{team.source}/key has a stricter ACL', '--prune', team.file, way_on='--accept-acls')
 
 
 def test_a_value_is_moved_to_the_same_or_fewer_readers(team):
@@ -209,6 +262,13 @@ def test_the_wrong_directory_prunes_nothing(team):
     team.export({'': OPEN, '/limit': OPEN})
     team.assert_rejected(f'{team.source}/limit would be deleted by --prune, and the input has none',
                          '--prune', team.files.parent, team.source, way_on='--force')
+
+
+def test_a_wrong_target_is_named_before_its_protected_znodes(team):
+    team.export({'': OPEN, '/limit': OPEN})
+    team.create(team.target, {'': OPEN, '/key': PRIVATE})
+    err = team.run('import', '--prune', team.files, team.target, code=1)[1]
+    assert 'Check both arguments' in err and 'deleteall' not in err
 
 
 def test_an_unset_variable_prunes_nothing(build, server):

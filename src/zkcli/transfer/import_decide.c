@@ -214,7 +214,7 @@ static bool would_lose_permissions(const zk_import_options_t *options, const zk_
 
 zk_import_decision_t zk_import_decide_surplus(const zk_import_options_t *options, const zk_import_surplus_t *surplus)
 {
-    bool checks_acls = options->origin == ZK_IMPORT_FROM_DIRECTORY && !options->accepts_acls; /* a file has the ACLs */
+    bool checks_acls = surplus->input_lacks_acls && !options->accepts_acls;
 
     if (surplus->is_ephemeral) /* it belongs to a running client */
         return (zk_import_decision_t){.action = ZK_IMPORT_KEEP};
@@ -224,10 +224,17 @@ zk_import_decision_t zk_import_decide_surplus(const zk_import_options_t *options
         return reject(ZK_IMPORT_PRUNE_LOSES_PROTECTION);
     if (checks_acls && surplus->may_be_renamed && would_lose_permissions(options, surplus))
         return reject(ZK_IMPORT_RENAME_LOSES_PERMISSIONS);
-    /* Its file has left a private directory, which stays. */
-    if (checks_acls && surplus->moved_to != NULL && adds_a_reader(surplus->moved_to, &surplus->acl))
-        return reject(ZK_IMPORT_MOVES_TO_MORE_READERS);
     return (zk_import_decision_t){.action = ZK_IMPORT_DELETE};
+}
+
+zk_import_rejection_t zk_import_check_moved_value(const zk_import_options_t *options,
+                                                  const zk_import_surplus_t *surplus)
+{
+    bool had_a_file = !surplus->is_ephemeral; /* an export leaves ephemerals out */
+    bool gets_more_readers = surplus->moved_to != NULL && adds_a_reader(surplus->moved_to, &surplus->acl);
+
+    return had_a_file && gets_more_readers && !options->accepts_acls ? ZK_IMPORT_MOVES_TO_MORE_READERS
+                                                                     : ZK_IMPORT_ACCEPTED;
 }
 
 /* Either case is what a wrong directory, a wrong target or an unset variable looks like. */

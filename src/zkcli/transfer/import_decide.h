@@ -89,12 +89,17 @@ typedef struct zk_import_surplus {
     bool is_ephemeral;
     bool has_ignored_file; /* a hidden file has its name */
     bool may_be_renamed;   /* the import creates a znode */
+    bool input_lacks_acls; /* it is a directory, or a file that creates a znode without an ACL */
     zk_acl_vector_t acl, parent_acl;
     const zk_acl_vector_t *moved_to; /* the most open ACL under which the import writes its value; NULL: it does not */
 } zk_import_surplus_t;
 
 /* KEEP, DELETE or REJECT.  The caller also keeps the ancestors of a znode that is kept. */
 zk_import_decision_t zk_import_decide_surplus(const zk_import_options_t *options, const zk_import_surplus_t *surplus);
+
+/* Has the file of this znode left a private directory?  That counts even if the znode is kept. */
+zk_import_rejection_t zk_import_check_moved_value(const zk_import_options_t *options,
+                                                  const zk_import_surplus_t *surplus);
 
 /* May --prune delete at or below a child of the target that the input lacks? */
 zk_import_rejection_t zk_import_check_pruned_child(const zk_import_options_t *options, bool is_target_tree_root,

@@ -17,6 +17,8 @@ typedef struct pruning {
     const char *child;         /* of the target, which is being visited; NULL if the input has it */
     const char *first_emptied; /* such a child, at or below which something is deleted */
     bool has_common_child;     /* the input has one of the children of the target */
+    const char *first_rejected; /* of the deletions */
+    const char *first_moved;    /* a znode whose value is written where more can read it */
 } pruning_t;
 
 /* ---- moved values ---- */
@@ -26,14 +28,17 @@ static uint64_t hash_of_value(const zk_import_t *import, zk_str_t data)
     return zk_hash_bytes(data.data, zk_str_size(data), import->pass.parents.seed);
 }
 
-void zk_import_note_new_value(zk_import_t *import, zk_str_t data, zk_acl_vector_t *acl)
+void zk_import_note_new_value(zk_import_t *import, zk_import_action_t action, zk_str_t data, zk_acl_vector_t *acl)
 {
     const zk_import_options_t *options = import->options;
-    bool is_checked = options->origin == ZK_IMPORT_FROM_DIRECTORY && options->pruning != ZK_IMPORT_NO_PRUNE &&
-                      import->pass.phase == ZK_IMPORT_PLANNING;
+    /* Without --prune, applications keep their own znodes here, and a plain edit may repeat one of their values. */
+    bool may_be_moved =
+        action == ZK_IMPORT_CREATE || (action == ZK_IMPORT_UPDATE && options->pruning != ZK_IMPORT_NO_PRUNE);
+    bool is_checked = may_be_moved && !options->accepts_acls && import->pass.phase == ZK_IMPORT_PLANNING;
     const zk_acl_vector_t *earlier;
     uint64_t hash;
 
+    import->pass.creates_without_acl |= action == ZK_IMPORT_CREATE;
     if (!is_checked || data.length <= 0)
         return;
     hash = hash_of_value(import, data);
@@ -44,6 +49,11 @@ void zk_import_note_new_value(zk_import_t *import, zk_str_t data, zk_acl_vector_
 
 /* ---- the walk ---- */
 
+static bool input_lacks_acls(const zk_import_t *import)
+{
+    return import->options->origin == ZK_IMPORT_FROM_DIRECTORY || import->pass.creates_without_acl;
+}
+
 static zk_import_surplus_t collect_facts(const zk_import_t *import, const zk_cli_znode_t *znode)
 {
     zk_str_t relative_path = zk_import_relative_path(import, znode->path);
@@ -52,25 +62,53 @@ static zk_import_surplus_t collect_facts(const zk_import_t *import, const zk_cli
         .is_ephemeral = znode->stat.ephemeral_owner != 0,
         .has_ignored_file = zk_map_str_get(&import->input->directory.ignored, relative_path) != NULL,
         .may_be_renamed = import->pass.first_creates->nelts > 0,
+        .input_lacks_acls = input_lacks_acls(import),
         .acl = znode->acl,
         .parent_acl = znode->parent_acl,
         .moved_to = zk_map64_get(&import->pass.new_values, hash_of_value(import, znode->data))};
 }
 
+static bool is_in_input(const zk_import_t *import, const zk_cli_znode_t *znode)
+{
+    return zk_import_parents_get(&import->pass.parents, znode->path) != NULL;
+}
+
+static void note_move(pruning_t *pruning, const zk_cli_znode_t *znode, const zk_import_surplus_t *surplus)
+{
+    zk_import_t *import = pruning->import;
+
+    if (pruning->first_moved == NULL && zk_import_check_moved_value(import->options, surplus) != ZK_IMPORT_ACCEPTED)
+        pruning->first_moved = apr_pstrdup(import->shell->scratch, znode->path.data);
+}
+
+static bool look_for_move(zk_shell_t *shell, const zk_cli_znode_t *znode, void *baton)
+{
+    pruning_t *pruning = baton;
+
+    (void)shell;
+    if (znode->code == ZK_CODE_OK && !is_in_input(pruning->import, znode)) {
+        zk_import_surplus_t surplus = collect_facts(pruning->import, znode);
+
+        note_move(pruning, znode, &surplus);
+    }
+    return pruning->first_moved == NULL;
+}
+
 static bool stays(zk_shell_t *shell, const zk_cli_znode_t *znode, void *baton)
 {
     pruning_t *pruning = baton;
-    bool is_in_input = zk_import_parents_get(&pruning->import->pass.parents, znode->path) != NULL;
+    bool has_line = is_in_input(pruning->import, znode);
     zk_import_surplus_t surplus;
     zk_import_decision_t decision;
 
     if (znode->depth == 1) {
-        pruning->child = is_in_input ? NULL : apr_pstrdup(shell->scratch, znode->path.data);
-        pruning->has_common_child |= is_in_input;
+        pruning->child = has_line ? NULL : apr_pstrdup(shell->scratch, znode->path.data);
+        pruning->has_common_child |= has_line;
     }
-    if (is_in_input)
+    if (has_line)
         return true;
     surplus = collect_facts(pruning->import, znode);
+    note_move(pruning, znode, &surplus);
     decision = zk_import_decide_surplus(pruning->import->options, &surplus);
     if (decision.action == ZK_IMPORT_REJECT)
         zk_map_str_set(&pruning->rejections, znode->path, (void *)(uintptr_t)decision.rejection);
@@ -101,10 +139,11 @@ static bool delete_znode(void *baton, zk_batch_change_t *deletion)
 
     if (pruning->first_emptied == NULL)
         pruning->first_emptied = pruning->child;
-    if (rejection_of(pruning, deletion->path) == ZK_IMPORT_ACCEPTED)
+    if (pruning->first_rejected == NULL && rejection_of(pruning, deletion->path) != ZK_IMPORT_ACCEPTED)
+        pruning->first_rejected =
+            apr_pstrmemdup(pruning->import->shell->scratch, deletion->path.data, zk_str_size(deletion->path));
+    if (pruning->first_rejected == NULL)
         zk_import_write(pruning->import, &(zk_import_change_t){.write = *deletion});
-    else
-        reject_topmost(pruning, deletion->path);
     return zk_import_goes_on(pruning->import);
 }
 
@@ -119,34 +158,61 @@ static void check_emptied_child(const pruning_t *pruning, bool is_tree_root)
         zk_import_explain(import, 0, rejection, zk_str(pruning->first_emptied), ZK_STR_NULL);
 }
 
+/* Only the first rejection is printed.  A wrong target comes first, because the advice for the others would then delete
+ * or move the znodes of somebody else. */
+static void report_rejections(const pruning_t *pruning, bool is_tree_root)
+{
+    check_emptied_child(pruning, is_tree_root);
+    if (pruning->first_rejected != NULL)
+        reject_topmost(pruning, zk_str(pruning->first_rejected));
+    if (pruning->first_moved != NULL)
+        zk_import_explain(pruning->import, 0, ZK_IMPORT_MOVES_TO_MORE_READERS, zk_str(pruning->first_moved),
+                          ZK_STR_NULL);
+}
+
 static void walk_target(zk_import_t *import, bool is_tree_root)
 {
-    zk_cli_walk_t options = {.needs_all = true,
-                             .wants_acl = import->options->origin == ZK_IMPORT_FROM_DIRECTORY,
+    bool prunes = import->options->pruning != ZK_IMPORT_NO_PRUNE;
+    zk_cli_walk_t options = {.needs_all = prunes,
+                             .wants_acl = input_lacks_acls(import) || zk_map64_count(&import->pass.new_values) > 0,
                              .wants_data = zk_map64_count(&import->pass.new_values) > 0,
                              .depth_max = -1,
                              .without = is_tree_root ? SYSTEM_PATH : NULL,
                              .title = "import"};
     const char *target = zk_import_target(import).data, *where = target;
     pruning_t pruning = {.import = import};
-    int32_t code = zk_cli_walk_to_delete(import->shell, target, &options, stays, delete_znode, &pruning, &where);
+    int32_t code = prunes
+                       ? zk_cli_walk_to_delete(import->shell, target, &options, stays, delete_znode, &pruning, &where)
+                       : zk_cli_walk(import->shell, target, &options, look_for_move, &pruning, &where);
 
     if (code != ZK_CODE_OK)
         zk_import_fail(import, 0, code, zk_str(where));
     else if (import->shell->output.has_failed) /* that ends a walk */
         zk_import_reject(import, 0, "the changes cannot be printed");
     else
-        check_emptied_child(&pruning, is_tree_root);
+        report_rejections(&pruning, is_tree_root);
     zk_map_str_free(&pruning.rejections);
+}
+
+/* Nothing is below a new target. */
+static bool target_exists(const zk_import_t *import)
+{
+    const zk_import_parent_t *state = zk_import_parents_get(&import->pass.parents, zk_import_target(import));
+
+    return state != NULL && state->presence == ZK_IMPORT_PRESENT;
+}
+
+void zk_import_check_moves(zk_import_t *import)
+{
+    if (zk_map64_count(&import->pass.new_values) > 0 && target_exists(import))
+        walk_target(import, zk_import_target(import).length == 1 && *import->chroot == '\0');
 }
 
 void zk_import_prune(zk_import_t *import)
 {
-    zk_str_t target = zk_import_target(import);
-    zk_str_t absolute = zk_client_path_absolute(import->chroot, target, import->pass.arena);
-    const zk_import_parent_t *state = zk_import_parents_get(&import->pass.parents, target);
+    zk_str_t absolute = zk_client_path_absolute(import->chroot, zk_import_target(import), import->pass.arena);
 
-    if (state == NULL || state->presence != ZK_IMPORT_PRESENT) /* nothing is below a new target */
+    if (!target_exists(import))
         return;
     if (!zk_import_await(import)) /* a series must not delete the old name of a value that it could not create */
         return;

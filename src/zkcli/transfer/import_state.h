@@ -42,6 +42,7 @@ typedef struct zk_import_pass {
 
     /* import_prune.c */
     zk_map64_t new_values; /* the most open ACL under which each value is written, by the hash of the value */
+    bool creates_without_acl;
 
     /* import_counters.c */
     zk_map_str_t counters;   /* the increase that each counter still needs, by path */
@@ -88,8 +89,12 @@ void zk_import_compare(zk_import_t *import);
 
 /* ---- import_prune.c ---- */
 
-/* Remember that DATA is written under ACL, which must outlive the pass.  Pruning its old znode would be a move. */
-void zk_import_note_new_value(zk_import_t *import, zk_str_t data, zk_acl_vector_t *acl);
+/* Remember that ACTION writes DATA under ACL, which its line lacks, and which must outlive the pass.  If a znode that
+ * the input lacks has the same value, its file was moved. */
+void zk_import_note_new_value(zk_import_t *import, zk_import_action_t action, zk_str_t data, zk_acl_vector_t *acl);
+
+/* Without --prune: after the comparison, reject a value that was moved to more readers. */
+void zk_import_check_moves(zk_import_t *import);
 
 /* After the comparison, pass the deletion of each znode that the input lacks to zk_import_write. */
 void zk_import_prune(zk_import_t *import);

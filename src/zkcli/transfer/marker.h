@@ -31,7 +31,7 @@ typedef struct zk_export_marker {
     zk_map_str_t unseen;  /* the protected ones for which no file has been found */
 } zk_export_marker_t;
 
-/* Append the line for the znode PATH with ACL to TEXT, if it needs one.  PARENT_ACL has no entries for "/". */
+/* Append the line for the znode PATH with ACL to TEXT, if it needs one.  PARENT_ACL may have no entries. */
 void zk_export_marker_append(zk_buffer_t *text, const char *path, const zk_acl_vector_t *acl,
                              const zk_acl_vector_t *parent_acl);
 
