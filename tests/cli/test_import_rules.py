@@ -141,6 +141,14 @@ def test_a_part_of_an_export_keeps_its_list_behind_a_link_or_its_own_marker(team
     team.assert_rejected(f'{team.target}/password had a stricter ACL', part, team.target)
 
 
+def test_an_export_inside_another_one_keeps_its_own_list(team):
+    team.export({'': READABLE})
+    team.create(team.cli.root + '/pay', {'': PRIVATE})
+    team.run('export', team.cli.root + '/pay', f'{team.files}/pay/')
+    team.create(team.target, {'': READABLE})
+    team.assert_rejected(f'{team.target}/pay would give everyone more', team.files / 'pay', team.target + '/pay')
+
+
 def test_a_top_that_excludes_a_reader_of_its_parent_is_protected(team):
     team.run('setAcl', team.cli.root, as_option(ALICES))
     team.export({'': PRIVATE, '/key': PRIVATE})
@@ -194,17 +202,20 @@ def test_a_value_is_not_moved_to_more_readers(team, name):
 def test_a_value_is_not_moved_to_more_readers_without_pruning(team, option):
     team.export({'': OPEN, '/vault': PRIVATE, '/vault/key': PRIVATE, '/vault/other': PRIVATE})
     (team.files / 'vault/key').rename(team.files / 'key')
-    team.assert_rejected(f'{team.source}/vault/key is not in the input', option, team.files, team.source, way_on='--accept-acls')
+    team.assert_rejected(f'{team.source}/vault/key is not in the input, and its value would be written to {team.source}/key ',
+                         option, team.files, team.source, way_on='--accept-acls')
 
 
 def test_the_znodes_of_an_application_prevent_no_edit_and_no_new_file(team):
     team.export({'': OPEN, '/limit': OPEN})
-    team.client.create(team.source + '/own', b'true', PRIVATE)
-    team.client.create(team.source + '/unreadable', b'new', [entry('alice')])
-    (team.files / 'limit').write_text('true')
-    (team.files / 'new').write_text('new')
+    team.client.create(team.source + '/own', b'enabled', PRIVATE)
+    team.client.create(team.source + '/ready', b'false', PRIVATE)
+    team.client.create(team.source + '/unreadable', b'', [entry('alice')])
+    values = {'limit': b'enabled', 'flag': b'false', 'new': b'a longer value'}
+    for name, value in values.items():
+        (team.files / name).write_bytes(value)
     team.run('import', '-o', team.files, team.source)
-    assert [team.client.get(team.source + path) for path in ('/limit', '/new')] == [b'true', b'new']
+    assert {name: team.client.get(f'{team.source}/{name}') for name in values} == values
 
 
 def test_an_ephemeral_child_does_not_hide_a_rename(team):

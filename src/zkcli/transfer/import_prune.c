@@ -11,6 +11,14 @@
 
 #define SYSTEM_PATH "/zookeeper"
 
+enum { SECRET_BYTES_MIN = 6 }; /* longer than "false" */
+
+/* The most open znode to which the import writes a value. */
+typedef struct new_value {
+    zk_str_t path;
+    const zk_acl_vector_t *acl;
+} new_value_t;
+
 typedef struct pruning {
     zk_import_t *import;
     zk_map_str_t rejections;   /* by path; one counts only at the deletion, because an ephemeral may save the znode */
@@ -19,6 +27,7 @@ typedef struct pruning {
     bool has_common_child;     /* the input has one of the children of the target */
     const char *first_rejected; /* of the deletions */
     const char *first_moved;    /* a znode whose value is written where more can read it */
+    zk_str_t moved_to;          /* that place */
 } pruning_t;
 
 /* ---- moved values ---- */
@@ -28,23 +37,31 @@ static uint64_t hash_of_value(const zk_import_t *import, zk_str_t data)
     return zk_hash_bytes(data.data, zk_str_size(data), import->pass.parents.seed);
 }
 
-void zk_import_note_new_value(zk_import_t *import, zk_import_action_t action, zk_str_t data, zk_acl_vector_t *acl)
+static new_value_t *find_new_value(const zk_import_t *import, zk_str_t data)
+{
+    return zk_map64_get(&import->pass.new_values, hash_of_value(import, data));
+}
+
+void zk_import_note_new_value(zk_import_t *import, zk_import_action_t action, const zk_export_line_t *line,
+                              const zk_acl_vector_t *acl)
 {
     const zk_import_options_t *options = import->options;
-    /* Without --prune, applications keep their own znodes here, and a plain edit may repeat one of their values. */
-    bool may_be_moved =
-        action == ZK_IMPORT_CREATE || (action == ZK_IMPORT_UPDATE && options->pruning != ZK_IMPORT_NO_PRUNE);
-    bool is_checked = may_be_moved && !options->accepts_acls && import->pass.phase == ZK_IMPORT_PLANNING;
-    const zk_acl_vector_t *earlier;
-    uint64_t hash;
+    /* Without --prune, applications keep their own znodes here.  A plain edit may repeat one of their values, and so
+     * may a new file with a flag or a small number. */
+    bool is_new_secret = action == ZK_IMPORT_CREATE && line->data.length >= SECRET_BYTES_MIN;
+    bool is_written = (action == ZK_IMPORT_CREATE || action == ZK_IMPORT_UPDATE) && line->data.length > 0;
+    bool may_be_moved = options->pruning == ZK_IMPORT_NO_PRUNE ? is_new_secret : is_written;
+    new_value_t *value;
 
     import->pass.creates_without_acl |= action == ZK_IMPORT_CREATE;
-    if (!is_checked || data.length <= 0)
+    if (!may_be_moved || options->accepts_acls || import->pass.phase != ZK_IMPORT_PLANNING)
         return;
-    hash = hash_of_value(import, data);
-    earlier = zk_map64_get(&import->pass.new_values, hash);
-    if (earlier == NULL || zk_acl_denies(earlier, acl, ZK_PERM_READ))
-        zk_map64_set(&import->pass.new_values, hash, acl);
+    value = find_new_value(import, line->data);
+    if (value != NULL && !zk_acl_denies(value->acl, acl, ZK_PERM_READ))
+        return;
+    value = zk_arena_alloc(import->pass.arena, sizeof(*value));
+    *value = (new_value_t){zk_arena_copy_str(import->pass.arena, line->path), acl};
+    zk_map64_set(&import->pass.new_values, hash_of_value(import, line->data), value);
 }
 
 /* ---- the walk ---- */
@@ -57,6 +74,7 @@ static bool input_lacks_acls(const zk_import_t *import)
 static zk_import_surplus_t collect_facts(const zk_import_t *import, const zk_cli_znode_t *znode)
 {
     zk_str_t relative_path = zk_import_relative_path(import, znode->path);
+    const new_value_t *value = find_new_value(import, znode->data);
 
     return (zk_import_surplus_t){
         .is_ephemeral = znode->stat.ephemeral_owner != 0,
@@ -65,7 +83,7 @@ static zk_import_surplus_t collect_facts(const zk_import_t *import, const zk_cli
         .input_lacks_acls = input_lacks_acls(import),
         .acl = znode->acl,
         .parent_acl = znode->parent_acl,
-        .moved_to = zk_map64_get(&import->pass.new_values, hash_of_value(import, znode->data))};
+        .moved_to = value != NULL ? value->acl : NULL};
 }
 
 static bool is_in_input(const zk_import_t *import, const zk_cli_znode_t *znode)
@@ -77,8 +95,10 @@ static void note_move(pruning_t *pruning, const zk_cli_znode_t *znode, const zk_
 {
     zk_import_t *import = pruning->import;
 
-    if (pruning->first_moved == NULL && zk_import_check_moved_value(import->options, surplus) != ZK_IMPORT_ACCEPTED)
-        pruning->first_moved = apr_pstrdup(import->shell->scratch, znode->path.data);
+    if (pruning->first_moved != NULL || zk_import_check_moved_value(import->options, surplus) == ZK_IMPORT_ACCEPTED)
+        return;
+    pruning->first_moved = apr_pstrdup(import->shell->scratch, znode->path.data);
+    pruning->moved_to = find_new_value(import, znode->data)->path;
 }
 
 static bool look_for_move(zk_shell_t *shell, const zk_cli_znode_t *znode, void *baton)
@@ -167,7 +187,7 @@ static void report_rejections(const pruning_t *pruning, bool is_tree_root)
         reject_topmost(pruning, zk_str(pruning->first_rejected));
     if (pruning->first_moved != NULL)
         zk_import_explain(pruning->import, 0, ZK_IMPORT_MOVES_TO_MORE_READERS, zk_str(pruning->first_moved),
-                          ZK_STR_NULL);
+                          pruning->moved_to);
 }
 
 static void walk_target(zk_import_t *import, bool is_tree_root)

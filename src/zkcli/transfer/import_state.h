@@ -41,7 +41,7 @@ typedef struct zk_import_pass {
     int64_t unchanged, kept_acls, ephemerals;
 
     /* import_prune.c */
-    zk_map64_t new_values; /* the most open ACL under which each value is written, by the hash of the value */
+    zk_map64_t new_values; /* where each value is written, by its hash */
     bool creates_without_acl;
 
     /* import_counters.c */
@@ -89,9 +89,10 @@ void zk_import_compare(zk_import_t *import);
 
 /* ---- import_prune.c ---- */
 
-/* Remember that ACTION writes DATA under ACL, which its line lacks, and which must outlive the pass.  If a znode that
- * the input lacks has the same value, its file was moved. */
-void zk_import_note_new_value(zk_import_t *import, zk_import_action_t action, zk_str_t data, zk_acl_vector_t *acl);
+/* Remember that ACTION writes the value of LINE under ACL, which LINE lacks, and which must outlive the pass.  If a
+ * znode that the input lacks has the same value, its file was moved. */
+void zk_import_note_new_value(zk_import_t *import, zk_import_action_t action, const zk_export_line_t *line,
+                              const zk_acl_vector_t *acl);
 
 /* Without --prune: after the comparison, reject a value that was moved to more readers. */
 void zk_import_check_moves(zk_import_t *import);
