@@ -114,9 +114,9 @@ static const char *print_keys(const port_keys_t *keys, const zk_member_t *member
 
 /* The `lines` of KEYS, which FILE has or lacks, beside SELF, the line of this server, which has that port.  Upstream
  * drops the keys.  A file of `join` keeps what agrees with SELF, and gets a plain address that SELF restricts: a
- * server that leaves and joins again would otherwise take clients from everywhere.  It keeps the keys of a secure port
- * that it has, with the values of SELF. */
-static const char *beside_line(const port_keys_t *keys, const zk_config_t *file, bool is_of_join,
+ * server that leaves and joins again would otherwise take clients from everywhere.  The keys of a secure port that stay
+ * get the values of SELF. */
+static const char *beside_line(const port_keys_t *keys, const zk_config_t *file, bool is_of_join, bool is_new_port,
                                const zk_member_t *self, apr_pool_t *pool)
 {
     const char *port = zk_config_text(file, keys->port);
@@ -124,9 +124,11 @@ static const char *beside_line(const port_keys_t *keys, const zk_config_t *file,
     const char *listed_host = keys->secure ? self->secure_host : self->client_host;
     int32_t listed_port = keys->secure ? self->secure_port : self->client_port;
     bool is_open = zk_host_is_wildcard(listed_host);
+    /* Beside an earlier secure port, the key is what keeps that port open when the list loses it. */
+    bool keeps_keys = keys->secure ? port != NULL && (is_of_join || !is_new_port) : is_of_join;
     int64_t number;
 
-    if (!is_of_join || (keys->secure && port == NULL))
+    if (!keeps_keys)
         return "";
     if (port != NULL && zk_value_parse_int(port, &number, listed_port, listed_port) &&
         (host != NULL ? strcmp(zk_host_plain(host, pool), listed_host) == 0 : is_open))
@@ -141,16 +143,17 @@ static void choose_lines(port_keys_t *keys, const zk_config_t *config, const cha
 {
     const zk_member_t *was = zk_server_list_find(before, config->server_id);
     const zk_member_t *self = zk_server_list_find(after, config->server_id);
+    bool had_port = was != NULL && zk_member_has_port(was, keys->secure);
     zk_config_t *file = zk_config_create(pool);
     zk_note_t note;
 
     if (self == NULL || zk_config_parse(&file->entries, text, strlen(text), NULL, pool, &note) != APR_SUCCESS)
         return;
     if (zk_member_has_port(self, keys->secure))
-        keys->lines = beside_line(keys, file, strstr(text, ZK_CONFIG_JOIN_MARK) != NULL, self, pool);
+        keys->lines = beside_line(keys, file, strstr(text, ZK_CONFIG_JOIN_MARK) != NULL, !had_port, self, pool);
     else if (zk_config_closes_port(config, before, after, keys->secure))
         keys->lines = keys->secure ? NULL : "";
-    else if (was != NULL && zk_member_has_port(was, keys->secure) && zk_config_text(file, keys->port) == NULL)
+    else if (had_port && zk_config_text(file, keys->port) == NULL)
         keys->lines = print_keys(keys, was, pool);
 }
 

@@ -215,6 +215,13 @@ static void the_key_of_a_secure_port_moves_into_the_line(void)
     CU_ASSERT_PTR_NULL(strstr(text_of("zoo.cfg"), "secureClientPort"));
 }
 
+static void the_key_of_a_listed_secure_port_outlasts_other_changes(void)
+{
+    load("secureClientPort=2281\nserver.1=a:1:2;2181;2281\nserver.2=b:1:2\n");
+    CU_ASSERT_EQUAL(after_saving(";2182;2281")->client_port, 2182);
+    CU_ASSERT_EQUAL(after_saving(";2182")->secure_client_port, 2281);
+}
+
 static void the_key_of_a_secure_port_follows_the_line_and_outlasts_it(void)
 {
     load("secureClientPort=2281\nserver.1=a:1:2;2181\nserver.2=b:1:2\n" ZK_CONFIG_JOIN_MARK "\n");
@@ -303,6 +310,7 @@ static const zk_test_t tests[] = {
     {"the key of a secure port follows the line and outlasts it",
      the_key_of_a_secure_port_follows_the_line_and_outlasts_it},
     {"the key of a secure port moves into the line", the_key_of_a_secure_port_moves_into_the_line},
+    {"the key of a listed secure port outlasts other changes", the_key_of_a_listed_secure_port_outlasts_other_changes},
     {"a port that a change closes stays closed", a_port_that_a_change_closes_stays_closed},
     {"ports that the list of the leader lacks become keys",
      ports_that_the_list_of_the_leader_lacks_become_keys},
