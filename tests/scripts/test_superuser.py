@@ -100,6 +100,13 @@ def test_the_service_account_starts_and_others_get_the_status(home, one):
 
 
 @pytest.mark.root
+def test_others_see_that_the_server_of_a_package_has_not_started(home, one):
+    one.config.chmod(0o640)
+    (one.dir / 'zoo.cfg.ports').touch()
+    assert 'probably not running' in home.run(*as_account(OTHER), home.program, 'status', one.config, code=1).stdout
+
+
+@pytest.mark.root
 @pytest.mark.parametrize('file_owner, data_owner, data_group, data_mode', [
     (0, SERVICE, 0, 0o750), (0, 0, SERVICE, 0o770), (ADMIN, SERVICE, SERVICE, 0o750)], ids=['owner', 'group', 'foreign file'])
 def test_the_account_of_the_data_still_reads_the_private_file(home, one, file_owner, data_owner, data_group, data_mode):

@@ -35,6 +35,8 @@
 #include "zkserver/join/own_address.h"
 #include "zkserver/own_tls.h"
 
+#define NOT_RUNNING "Error contacting service. It is probably not running.\n"
+
 enum {
     PROBE_MS_MAX = 5000, /* for each step of a probe */
     OPTIONAL_MS_MAX = 500,
@@ -90,6 +92,17 @@ static const zk_instance_t *readable(const zk_instance_t *instance)
         return instance;
     /* A secure port needs the TLS settings of zoo.cfg. */
     return lacks_config || published->survey.config->client_port >= 0 ? published : instance;
+}
+
+/* The packages create an empty ports file, which the server fills at its first start. */
+static bool is_private_and_unstarted(const zk_instance_t *instance)
+{
+    apr_pool_t *pool = instance->pool;
+    apr_finfo_t ports;
+
+    return is_denied(instance->config_file, pool) &&
+           apr_stat(&ports, zk_ports_file_path(instance->config_file, pool), APR_FINFO_SIZE, pool) == APR_SUCCESS &&
+           ports.size == 0;
 }
 
 static void say(FILE *tell, const char *line)
@@ -508,6 +521,12 @@ int zk_verb_status(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
     const char *mode;
     port_t port;
 
+    while (is_private_and_unstarted(instance) && plat_monotonic_ms() < end_ms)
+        apr_sleep((apr_interval_time_t)RETRY_MS * 1000);
+    if (is_private_and_unstarted(instance)) {
+        fputs(NOT_RUNNING, verbs->out);
+        return ZK_VERB_FAILED;
+    }
     instance = readable(instance);
     if (instance->unreadable.text[0] != '\0')
         fprintf(verbs->err, "%s\n", instance->unreadable.text);
@@ -540,7 +559,7 @@ int zk_verb_status(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
     if (response.text != NULL && response.tls_failure != NULL)
         fprintf(verbs->err, "warning: %s\n", response.tls_failure);
     if (mode == NULL) {
-        fputs("Error contacting service. It is probably not running.\n", verbs->out);
+        fputs(NOT_RUNNING, verbs->out);
         fflush(verbs->out);
         explain(verbs, instance, &note);
         zk_own_id_warn(instance->survey.config, verbs->err, verbs->pool);
