@@ -54,7 +54,7 @@ def test_each_kind_of_failure_is_reported_and_the_other_suites_still_run(build, 
     assert summary == ['FAILED test_crash: exit code -1073741819', 'FAILED test_fail: exit code 1', SELF_TEST_SKIPPED,
                        '1 passed, 2 failed, 1 skipped']
     versions, crash, failure, _ = report.split('\n=== ')
-    for pattern in (r'Windows \d', r'Paddock \d', r'CMake \d', 'Compiler: GNU', r'Compiler version: \d', r'OpenSSL.*\[v\d'):
+    for pattern in (r'Windows \d', r'Paddock \d', r'CMake \d', 'Compiler: Clang', r'Compiler version: \d', r'OpenSSL.*\[v\d'):
         assert re.search(pattern, versions)
     assert 'Last test started: planted: the planted test' in crash
     assert 'planted_suite.c' in failure and 'Last test' not in failure
@@ -65,7 +65,7 @@ def test_each_kind_of_failure_is_reported_and_the_other_suites_still_run(build, 
     assert 'Timed out after 1 s' in report and 'the planted test' in report
 
     report, summary = run_script(source, 1, BUILD_CODE='1')
-    assert summary == ['FAILED build: no tests were run. See the errors in the console.'] and 'Compiler: GNU' in report
+    assert summary == ['FAILED build: no tests were run. See the errors in the console.'] and 'Compiler: Clang' in report
 
     plant(build, source)
     assert 'FAILED unit tests: none were built' in run_script(source, 1)[1]
