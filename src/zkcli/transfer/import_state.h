@@ -54,8 +54,9 @@ typedef struct zk_import_pass {
     apr_array_header_t *first_creates; /* of zk_batch_change_t: the first create with each ACL */
     zk_map64_t created_acls;           /* the ACLs of those, by their address */
     zk_batch_change_t first_ttl;       /* the first create with a TTL; all zeros if there is none */
-    zk_batch_change_t longest;         /* the change with the longest request; all zeros if all are short */
-    size_t longest_bytes;
+    zk_batch_change_t longest;         /* the change with the longest setData; all zeros if all are short */
+    size_t longest_bytes;              /* of that request */
+    size_t whole_bytes_max;            /* of a request, unless creates are split into a create and a setData */
 } zk_import_pass_t;
 
 typedef struct zk_import {
@@ -64,6 +65,9 @@ typedef struct zk_import {
     zk_import_input_t *input;
     const char *chroot;
     zk_import_pass_t pass;
+
+    /* import_write.c */
+    bool splits_long_creates; /* the server has a lower jute.maxbuffer than this client */
 
     /* import_report.c */
     int64_t changes[ZK_BATCH_ACTIONS]; /* that were applied or shown */

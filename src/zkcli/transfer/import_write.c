@@ -35,6 +35,8 @@ void zk_import_begin_writes(zk_import_t *import)
     pass->batch.is_series = pass->batch.splits_creates = pass->phase == ZK_IMPORT_STREAMING;
     if (pass->phase == ZK_IMPORT_STREAMING)
         pass->batch.requests_max = SERIES_REQUESTS_MAX;
+    if (import->splits_long_creates)
+        pass->batch.bytes_max = ZK_BATCH_PART_BYTES;
     pass->batch.applied = on_applied;
     pass->batch.baton = import;
 }
@@ -79,9 +81,16 @@ void zk_import_note_length(zk_import_t *import, const zk_batch_change_t *change)
 {
     zk_import_pass_t *pass = &import->pass;
     bool has_value = change->action == ZK_BATCH_CREATE || change->action == ZK_BATCH_UPDATE;
-    bool is_long = has_value && zk_str_size(change->data) > ZK_BATCH_PART_BYTES / 2;
-    size_t bytes = is_long ? zk_batch_longest_request(&pass->batch, change) : 0;
+    zk_batch_change_t update = *change;
+    size_t bytes;
 
+    if (!has_value || zk_str_size(change->data) <= ZK_BATCH_PART_BYTES / 2)
+        return;
+    bytes = zk_batch_longest_request(&pass->batch, change);
+    if (bytes > pass->whole_bytes_max)
+        pass->whole_bytes_max = bytes;
+    update.action = ZK_BATCH_UPDATE;
+    bytes = zk_batch_longest_request(&pass->batch, &update);
     if (bytes > pass->longest_bytes) {
         pass->longest = keep(pass, *change);
         pass->longest_bytes = bytes;
@@ -161,9 +170,16 @@ static void check_plan(zk_import_t *import)
     zk_import_pass_t *pass = &import->pass;
     zk_batch_t *batch = &pass->batch;
 
-    if (!server_accepts(import, pass->longest_bytes)) {
-        reject_longest(import);
-        return;
+    if (!server_accepts(import, pass->whole_bytes_max)) {
+        bool splitting_helps =
+            pass->longest_bytes < pass->whole_bytes_max && server_accepts(import, pass->longest_bytes);
+
+        if (!splitting_helps) {
+            reject_longest(import);
+            return;
+        }
+        import->splits_long_creates = true;
+        batch->is_too_large = import->options->mode == ZK_IMPORT_WRITE;
     }
     if (!batch->is_too_large && batch->count > 1)
         batch->is_too_large = !server_accepts(import, zk_buffer_size(&batch->body) + FRAMING_BYTES);
