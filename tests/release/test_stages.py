@@ -36,8 +36,8 @@ class Checkout(Repository):
         self.add_script('bin/apt-cache', f"echo '{AVAILABLE}'")
         self.add_script('bin/dpkg-query', '[ "$1" != -W ] || echo "openssl $OPENSSL"')
         self.add_script('win/cross/build-deps.sh', 'mkdir -p build/lib; echo "openssl $OPENSSL" >build/lib/a.notice')
-        self.add_script('installer/archive/build.sh', 'to=$3/paddock-1.2.3-linux-$2; mkdir -p "$to/bin"\n'
-                        'touch "$to/bin/zkserver"; tar -C "$3" -czf "$to.tar.gz" "${to##*/}"\n'
+        self.add_script('installer/archive/build.sh', 'to=$3/paddock-1.2.3-linux-$2; mkdir -p "$to/bin" "$to/conf"\n'
+                        'touch "$to/bin/zkserver" "$to/conf/zoo_sample.cfg"; tar -C "$3" -czf "$to.tar.gz" "${to##*/}"\n'
                         'win/cross/build-deps.sh; installer/notices.sh build/lib/a >"$to/NOTICES.txt"')
         self.commit()
 

@@ -91,7 +91,7 @@ def test_the_check_reports_keys_without_effect_too(home):
 
 def test_the_check_names_each_ignored_setting_once(home):
     home.configure(lines=['audit.impl.class=Syslog', 'kerberos.other=1', 'flushDelay=5', 'initlimit=5', 'preAllocSize=64'])
-    properties = 'zookeeper.commitProcessor.shutdownTimeout zookeeper.multiRead.maxOps zookeeper.preAllocSize user.timezone'.split()
+    properties = 'zookeeper.commitProcessor.shutdownTimeout zookeeper.multiRead.unknown zookeeper.preAllocSize user.timezone'.split()
     flags = ['-D%s=7' % name for name in (*properties, 'zookeeper.tickTime', 'zookeeper.snapCount', 'java.security.policy')]
     lines = home.server('--check', home.conf / 'zoo.cfg', SERVER_JVMFLAGS=' '.join(flags)).stderr.splitlines()
     for name in 'audit.impl.class', 'kerberos.other', 'flushDelay', 'initlimit', 'tickTime', 'java.security.policy', *properties:
