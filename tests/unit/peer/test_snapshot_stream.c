@@ -86,8 +86,9 @@ static void a_wrong_signature_ends_the_stream(void)
 {
     size_t part;
     size_t used;
+    uint8_t *signature = zk_buffer_bytes(&bytes) + body;
 
-    zk_buffer_bytes(&bytes)[body + 13] += 1;
+    signature[13] += 1;
     CU_ASSERT_EQUAL(zk_peer_snapshot_feed(&stream, zk_buffer_bytes(&bytes), zk_buffer_size(&bytes),
                                           &part, &used, NULL),
                     ZK_PEER_SNAPSHOT_REFUSED);
