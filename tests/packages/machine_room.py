@@ -108,6 +108,12 @@ class MachineRoom:
                 printed += output
         return printed
 
+    def offer_packages(self, debs):
+        """Replaces the packages on each machine by DEBS."""
+        for package in ('paddock', 'paddock-tools'):
+            for machine in self.machines.values():
+                shutil.copy(debs[package], machine.path('/root/' + self.debs[package].name))
+
     def offer_newer_packages(self):
         """Replaces the packages on each machine by the same ones with a higher version."""
         for package in ('paddock', 'paddock-tools'):

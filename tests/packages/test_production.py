@@ -177,7 +177,7 @@ def test_the_page_works_as_typed_under_load(debs):
         room.type([health])
 
 
-def test_an_upgrade_from_the_last_release_works_as_typed_under_load(debs):
+def test_an_upgrade_from_the_last_release_and_its_rollback_work_as_typed_under_load(debs):
     page, room = Page('docs/production.md'), MachineRoom(releases.paddock_debs(RELEASE), ADDRESSES)
     sections = sections_of(page)
     room.type(sections['Create certificates, users and settings'], 'of-app')
@@ -191,9 +191,16 @@ def test_an_upgrade_from_the_last_release_works_as_typed_under_load(debs):
                 auth_data=[('digest', 'app:of-app')])
     load.wait_for_progress(4)
 
-    before, room.debs = pids(room), debs
+    before, released, room.debs = pids(room), room.debs, debs
     room.offer_newer_packages()
     assert room.type(sections['Upgrade']).count('is drained') == 3
+    assert not pids(room) & before
+    room.type([health])
+    load.wait_for_progress(4)
+
+    before = pids(room)
+    room.offer_packages(released)
+    assert room.type(sections['Upgrade'], replace=('install -y', 'install -y --allow-downgrades')).count('is drained') == 3
     assert not pids(room) & before
     room.type([health])
     load.wait_for_progress(4)
@@ -201,7 +208,7 @@ def test_an_upgrade_from_the_last_release_works_as_typed_under_load(debs):
     tls = ssl.create_default_context(cafile=trusted)
     tls.check_hostname = False
     for name, address in ADDRESSES.items():
-        room.run(name, 'zkserver password')  # which the last release does not have
+        room.run(name, 'zkserver password')
         load.check(read_tree(SimpleNamespace(host=address, port=2281), tls=tls), sessions_kept=True)
 
 
