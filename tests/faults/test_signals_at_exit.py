@@ -37,6 +37,7 @@ def test_sighup_during_an_exit_after_a_failure_is_ignored(ours):
         server = Server(ours)
         disk = Disk(server)
         client = Client(server.start())
-        disk.fail('write', '/log.')
+        disk.fail('write', '/log.', after=2)
+        client.create('/first')  # or else the signal handler's write would read the fault's file, which can deadlock in malloc
         client.send(w.request(1, w.CREATE, w.create('/a', b'')))
         assert exit_code_during_reloads(server) == 1
