@@ -10,10 +10,10 @@ pytestmark = LONG_MARKS
 FIRST, SECOND = 8983, 8984
 NODE = '127.0.0.1:%d_solr'
 SOLR_XML = '''<solr><solrcloud>
-<str name="host">127.0.0.1</str><int name="hostPort">%d</int><str name="hostContext">solr</str>
-<int name="zkClientTimeout">30000</int><bool name="genericCoreNodeNames">true</bool>
+<str name="host">127.0.0.1</str><int name="hostPort">%d</int>
+<int name="zkClientTimeout">30000</int>
 </solrcloud></solr>'''
-CONFIG = '''<config><luceneMatchVersion>9.12</luceneMatchVersion>
+CONFIG = '''<config><luceneMatchVersion>10.4</luceneMatchVersion>
 <updateHandler class="solr.DirectUpdateHandler2"><updateLog/></updateHandler>
 <requestHandler name="/select" class="solr.SearchHandler"/></config>'''
 SCHEMA = '''<schema name="items" version="1.7"><uniqueKey>id</uniqueKey>

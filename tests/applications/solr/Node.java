@@ -7,7 +7,7 @@ public class Node {
     public static void main(String[] arguments) throws Exception {
         Properties properties = new Properties();
         properties.setProperty("zkHost", arguments[2]);
-        JettyConfig config = JettyConfig.builder().setContext("/solr").setPort(Integer.parseInt(arguments[1])).build();
+        JettyConfig config = JettyConfig.builder().setPort(Integer.parseInt(arguments[1])).build();
         new JettySolrRunner(arguments[0], properties, config).start();
         Thread.currentThread().join();
     }

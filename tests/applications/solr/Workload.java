@@ -1,7 +1,7 @@
 // Workload.java -- adds numbered documents to Solr, and creates a collection after each disruption.
 import java.util.*;
 import org.apache.solr.client.solrj.*;
-import org.apache.solr.client.solrj.impl.Http2SolrClient;
+import org.apache.solr.client.solrj.jetty.HttpJettySolrClient;
 import org.apache.solr.client.solrj.request.*;
 import org.apache.solr.common.SolrInputDocument;
 
@@ -13,7 +13,7 @@ public class Workload extends Driver {
     public static void main(String[] arguments) { new Workload().serve(); }
 
     void begin() {
-        for (int port : List.of(8983, 8984)) nodes.add(new Http2SolrClient.Builder("http://127.0.0.1:" + port + "/solr").build());
+        for (int port : List.of(8983, 8984)) nodes.add(new HttpJettySolrClient.Builder("http://127.0.0.1:" + port + "/solr").build());
         survivor = nodes.get(1);
     }
 
@@ -34,9 +34,9 @@ public class Workload extends Driver {
         survivor.commit("items");
         for (SolrClient node : nodes) {
             Map<Object, Object> found = new HashMap<>();
-            for (var core : CoreAdminRequest.getStatus(null, node).getCoreStatus()) {
-                if (!core.getKey().startsWith("items_")) continue;
-                for (var document : node.query(core.getKey(), new SolrQuery("q", "*:*", "rows", "100000", "distrib", "false")).getResults())
+            for (String core : CoreAdminRequest.getStatus(null, node).getCoreStatus().keySet()) {
+                if (!core.startsWith("items_")) continue;
+                for (var document : node.query(core, new SolrQuery("q", "*:*", "rows", "100000", "distrib", "false")).getResults())
                     found.put(document.get("id"), document.get("value"));
             }
             for (int n = 0; n < written.get(); n++) check(("v" + n).equals(found.get("" + n)), "a node lacks document " + n);
