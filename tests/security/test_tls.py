@@ -15,6 +15,7 @@ from kazoo.client import KazooClient
 from kazoo.exceptions import AuthFailedError
 from kazoo.security import make_acl
 
+from applications import fetching
 from harness import certificates, cleanup, kazoo_client, programs, wire as w
 from harness.certificates import PASSWORD, with_tls
 from harness.client import Client
@@ -100,9 +101,7 @@ def test_the_go_client_is_the_subject_of_its_certificate(secure):
 
 @pytest.mark.needs('node', 'npm')
 def test_the_node_client_is_the_subject_of_its_certificate(secure):
-    modules = os.environ.get('NODE_PATH') or run('npm', 'root', '-g').stdout.strip()
-    if not any(Path(path, 'node-zookeeper-client').is_dir() for path in modules.split(':')):
-        pytest.skip('no client: npm install -g node-zookeeper-client')
+    modules = str(fetching.from_npm('node-zookeeper-client', '1.2.1'))
     found = identity_of_program(secure, 'node', HERE / 'node/secure.js', env=environment(NODE_PATH=modules))
     assert found == 'x509 ' + ALICE
 
