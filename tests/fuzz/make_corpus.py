@@ -221,6 +221,11 @@ PATTERN = {
     "groups": "(?<name>a|bc)*+(?<=c)(?!d)(?>e)\\1\\Q.\\E\nabcebc.",
 }
 
+SUBTREE_RULES = {
+    "nested": "/a\n/ none\n/a/b cdrwa ip:10.0.0.0/8 # owner\r\ntry /a/c r x509:CN=a b,O=c\n/a/b/n0000000001 r digest:u:aGFzaA==\n",
+    "quota": "/zookeeper/quota/a/zookeeper_limits\n/a a world:anyone\n/a/b rw sasl:*\n",
+}
+
 TEXTS = {
     "cookie": "a=b; key=" + "0f" * 16 + "; c",
     "digest_header": "digest bob:secret",
@@ -390,7 +395,7 @@ def main():
     for name, text in list(PROPERTIES.items()) + list(ZOO_CFG.items()):
         write("zoo_cfg", name, text.encode("latin-1"))
     for target, seeds in (("jaas", JAAS), ("sasl_tokens", SASL_TOKENS), ("http", HTTP),
-                          ("pattern", PATTERN), ("texts", TEXTS)):
+                          ("pattern", PATTERN), ("texts", TEXTS), ("subtree_rules", SUBTREE_RULES)):
         for name, text in seeds.items():
             write(target, name, text.encode())
     for name, data in PEER_LOGIN.items():
