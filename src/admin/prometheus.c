@@ -16,7 +16,7 @@ struct zk_prometheus {
     const zk_metric_row_t *row; /* whose values are being written */
     bool rows_done;
     int family; /* the next one of prometheus.def */
-    bool has_process, hides_znodes;
+    bool has_process;
     zk_buffer_t process;
     zk_buffer_t names; /* the bytes of text.names */
 };
@@ -43,7 +43,7 @@ zk_prometheus_t *zk_prometheus_create(const zk_prometheus_options_t *options)
         copy_names(prometheus, options);
     prometheus->text.is_typed = options->is_typed;
     prometheus->has_process = options->has_process;
-    prometheus->hides_znodes = options->hides_znodes;
+    prometheus->text.hides_znodes = options->hides_znodes;
     prometheus->reader = zk_metric_reader_create();
     prometheus->text.out = &prometheus->process;
     if (options->has_process)
@@ -108,7 +108,7 @@ static bool write_next(zk_prometheus_t *prometheus, const zk_admin_facts_t *fact
 {
     zk_prometheus_text_t *text = &prometheus->text;
     const zk_metric_row_t *row = prometheus->row;
-    bool has_samples = row != NULL && !(prometheus->hides_znodes && zk_metric_names_znodes(row));
+    bool has_samples = row != NULL && !(text->hides_znodes && zk_metric_names_znodes(row));
     zk_metric_value_t value;
 
     if (has_samples && zk_metric_reader_next_value(prometheus->reader, facts, &value)) {

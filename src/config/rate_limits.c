@@ -77,8 +77,7 @@ static bool has_space_after_separator(const char *subject)
     return false;
 }
 
-/* Why no client can be WHO; NULL if one can. */
-static const char *explain_no_match(const zk_config_t *config, const zk_id_t *who)
+const char *zk_config_explain_no_match(const zk_config_t *config, const zk_id_t *who)
 {
     bool is_sasl = zk_str_equal_c(who->scheme, "sasl"), is_digest = zk_str_equal_c(who->scheme, "digest");
     bool is_x509 = zk_str_equal_c(who->scheme, "x509");
@@ -104,7 +103,7 @@ void zk_config_warn_of_unused_rates(zk_config_t *config)
 {
     for (int i = 0; i < config->rate_rules->nelts; i++) {
         const zk_rate_rule_t *rule = &APR_ARRAY_IDX(config->rate_rules, i, zk_rate_rule_t);
-        const char *reason = explain_no_match(config, &rule->who);
+        const char *reason = zk_config_explain_no_match(config, &rule->who);
 
         if (reason != NULL)
             zk_config_say(config, ZK_LOG_WARN, "rateLimit.%s has no effect: %s", rule->name, reason);

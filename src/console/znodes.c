@@ -8,6 +8,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "auth/subtree_rules.h"
 #include "base/value.h"
 #include "wire/opcode.h"
 
@@ -34,8 +35,8 @@ void zk_console_refuse_code(zk_http_exchange_t *exchange, zk_code_t code, const 
         break;
     case ZK_CODE_NO_AUTH:
         zk_http_refuse(exchange, 403,
-                       "the ACL of %s does not allow this; log in as somebody whom it names, with "
-                       "the right password",
+                       "the ACL of %s does not allow this, or a subtree rule does not; log in as somebody whom "
+                       "they name, with the right password",
                        path);
         break;
     case ZK_CODE_AUTH_FAILED:
@@ -277,7 +278,42 @@ void zk_console_answer_children(zk_console_t *console, zk_http_exchange_t *excha
 
 /* ---- one znode ---- */
 
-/* The ACL, if its own entries let the session read it; with the stat if HAS_STAT. */
+typedef struct rule_question {
+    zk_console_question_t question;
+    zk_buffer_t lines;
+    char path[];
+} rule_question_t;
+
+static bool read_rule(zk_console_question_t *question, const zk_admin_facts_t *facts)
+{
+    rule_question_t *asked = (rule_question_t *)question;
+    const zk_subtree_rules_t *rules = zk_replica_subtree_rules(facts->replica);
+
+    if (rules != nullptr)
+        zk_subtree_rules_describe(rules, zk_str(asked->path), &asked->lines);
+    return false;
+}
+
+static void clear_rule(zk_console_question_t *question)
+{
+    zk_buffer_free(&((rule_question_t *)question)->lines);
+}
+
+/* The lines of the subtree rule that covers the znode; nothing if there is none. */
+static void write_rule(znode_reading_t *reading)
+{
+    size_t size = strlen(reading->path) + 1;
+    rule_question_t *asked = zk_calloc(1, sizeof(*asked) + size);
+
+    asked->question.read = read_rule;
+    asked->question.clear = clear_rule;
+    memcpy(asked->path, reading->path, size);
+    if (zk_console_ask(reading->console, &asked->question) && zk_buffer_size(&asked->lines) > 0)
+        zk_json_string(&reading->json, "rule", zk_buffer_str(&asked->lines));
+    zk_console_release(&asked->question);
+}
+
+/* The ACL and the subtree rule, if their own entries let the session read it; with the stat if HAS_STAT. */
 static zk_code_t write_acl(znode_reading_t *reading, bool has_stat)
 {
     const zk_get_acl_request_t request = {zk_str(reading->path)};
@@ -290,6 +326,7 @@ static zk_code_t write_acl(znode_reading_t *reading, bool has_stat)
         return code;
     }
     zk_console_write_acl(&reading->json, "acl", &reply.acl, false);
+    write_rule(reading);
     if (has_stat)
         zk_console_write_stat(&reading->json, &reply.stat);
     return code;

@@ -96,6 +96,7 @@ struct zk_replica {
     struct zk_long_reads *long_reads;
     struct zk_shares *shares;
     struct zk_rate_limits *rate_limits;
+    struct zk_subtrees *subtrees;
     struct zk_throttle *throttle;
     struct zk_throttle_queue *throttle_queue;
     struct zk_throttle_connections *throttle_connections;

@@ -35,6 +35,7 @@ typedef struct zk_health_sources {
     bool has_other_log_dir; /* it started without its latest logs, and now writes into the directory that it found */
     bool is_list_unsaved;   /* a restart would read an older server list */
     int64_t history_ms;     /* how far back its snapshots and logs reach; -1: unknown */
+    const zk_config_t *reloaded_config; /* of the last reload; NULL: there was none */
 } zk_health_sources_t;
 
 /* The measurements from which this server's problems follow; -1: unknown, or not applicable. */
@@ -42,6 +43,8 @@ typedef struct zk_health_readings {
     bool is_disk_hung, lacks_files, is_detached, is_log_lost, has_saved_again;
     bool has_failed_reload, has_public_client_port, has_unmerged, has_other_log_dir, is_list_unsaved;
     const char *unusable_file;    /* what is wrong with a certificate or JAAS file; NULL: nothing */
+    const char *unmatched_rule;   /* a line of the subtree rules that matches nobody; NULL: there is none */
+    bool may_name_znodes;
     zk_space_level_t disk_space_level;
     int64_t disk_free_bytes, disk_full_in_ms, fsync_ms;
     int64_t outstanding;
@@ -56,7 +59,7 @@ typedef struct zk_health_readings {
     int32_t highest_sequence;
     zk_str_t highest_sequence_path;
     zk_health_finding_vector_t replica_findings;
-    const zk_replica_t *replica; /* for the members that are joining; may be NULL */
+    zk_replica_t *replica; /* for the members that are joining, and the subtree rules; may be NULL */
 } zk_health_readings_t;
 
 /* The lag of the archive above which a warning is due; 0: no limit. */

@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 
+from harness import cleanup
 from harness.certificates import Authority
 from harness.network import enter_new, free_port, free_ports, is_listening
 from harness.processes import run
@@ -392,3 +393,13 @@ def test_the_first_server_must_be_reachable_for_the_others(home, one):
     done = home.server('join', '--first', '--no-start', '--address', '10.0.0.1', '--quorum-port', one.quorum, '--election-port',
                        one.election, one.config, code=1, **PASSWORD)
     assert 'no other machine could join' in done.stderr and one.config.read_text() == text
+
+
+def test_a_server_without_the_subtree_rules_does_not_join(home, one, two):
+    rules = Path(cleanup.folder(), 'rules')
+    rules.write_text('/ none')
+    one.write(f'enforce.subtreeRules={rules}\n')
+    one.join('--first')
+    assert 'Copy the file of the rules' in two.join(one.address, code=1).stderr and not two.config.exists()
+    two.write(f'enforce.subtreeRules={rules}\n')
+    two.join(one.address)

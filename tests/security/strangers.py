@@ -25,7 +25,9 @@ _numbers = itertools.count()
 class OtherClient:
     """The session that strangers must not see or disturb. It has a watch, an ephemeral znode behind an ACL, and a history."""
 
-    def __init__(self, server):
+    def __init__(self, server, open_value=b''):
+        """OPEN_VALUE is that of its znodes without an ACL, if a subtree rule protects them."""
+        self.open_value = open_value
         client = self.client = Client(server).authenticate(LOGIN.encode())
         client.create('/open', OLD_VALUE)
         client.set('/open', b'')
@@ -41,9 +43,11 @@ class OtherClient:
             'S': [server.data_dir.encode()],
             'H': [OLD_VALUE, base64.b64encode(OLD_VALUE), DELETED_NAME.encode()],
             'V': [VALUE, base64.b64encode(VALUE), *(line.strip().partition(':')[2].encode() for line in (digest(LOGIN), SUPER_DIGEST))]}
+        if open_value:
+            self.marks['R'] = [open_value, base64.b64encode(open_value)]
 
     def new_znode(self):
-        return self.client.create('/open/%d' % next(_numbers))
+        return self.client.create('/open/%d' % next(_numbers), self.open_value)
 
     def is_undisturbed(self):
         try:
@@ -59,6 +63,10 @@ def request(person, op, body, **fields):
     if payload is None:
         return 'no', b''
     code = w.decode_header(payload)[2]
+    if code == w.OK and op in (w.MULTI, w.MULTI_READ):  # that of its only operation counts
+        code = struct.unpack_from('>i?i', payload, 16)[2]
+    if code == w.NODE_EXISTS and op == w.CHECK_NOT_EXISTS:
+        return 'yes', payload
     if code in (w.NO_AUTH, w.AUTH_FAILED, REQUIRES_AUTHENTICATION):
         return 'no', payload
     if code in (w.UNIMPLEMENTED, w.RECONFIG_DISABLED):

@@ -11,6 +11,7 @@ from harness.processes import run
 from harness.server import JAVA, SUPER_DIGEST, Server
 from harness.waiting import wait_for
 from manual.pages import Page
+from security import rules
 from security.strangers import LOGIN, OtherClient, cell, computed_routes, rows_of_the_source
 from security.test_digest_users import digest
 from security.test_ways import APP, await_readiness, from_other_host, two_hosts  # noqa: F401 (a fixture)
@@ -21,15 +22,16 @@ pytestmark = pytest.mark.apart('needs servers with exactly these settings')
 on_two_hosts = pytest.mark.usefixtures('two_hosts')
 
 COLUMNS = ['ZooKeeper'] + [(settings, who) for settings in ('sample', 'production') for who in ('remote', 'user', 'local', 'local user')]
+RULE_COLUMNS = [('rules', who) for who in ('permitted', 'read-only', 'foreign')]
 ZOOKEEPERS_SAMPLE = {'tickTime': 2000, 'initLimit': 10, 'syncLimit': 5}  # with dataDir and clientPort
 
 
 def table():
     """The cells of each row, by column."""
     lines = Path(__file__).with_name('strangers.txt').read_text().splitlines()
-    rows = [line.rsplit(None, len(COLUMNS)) for line in lines if line and not line.startswith(('#', 'files '))]
+    rows = [line.rsplit(None, len(COLUMNS + RULE_COLUMNS)) for line in lines if line and not line.startswith(('#', 'files '))]
     assert len({name for name, *_ in rows}) == len(rows), 'a row is repeated'
-    return {name: dict(zip(COLUMNS, cells)) for name, *cells in rows}
+    return {name: dict(zip(COLUMNS + RULE_COLUMNS, cells)) for name, *cells in rows}
 
 
 def with_ports(server, authority):
@@ -60,8 +62,19 @@ def production(kind, authority):
     return with_ports(server, authority)
 
 
-def assert_columns(server, people):
-    other, differences = OtherClient(server), []
+def with_subtree_rules(kind, authority):
+    """Every optional way to the data is enabled."""
+    server = sample(kind, authority)
+    rules.with_rules(server, ''.join(f'{path} cdrwa digest:other\n{path} cdrwa digest:kafka\n{path} r digest:monitor\n'
+                                     for path in ('/open', '/vault')))
+    with open(server.cfg['enforce.auth.digestUsers'], 'a') as users:
+        users.write(digest(LOGIN))
+    server.cfg.update(dict.fromkeys(['admin.console.write', 'admin.snapshot.enabled'], 'true'))
+    return server
+
+
+def assert_columns(server, people, open_value=b''):
+    other, differences = OtherClient(server, open_value), []
     for row, cells in table().items():
         for column, person in people.items():
             found = '?' if cells[column] == '?' else cell(person, other, row)
@@ -99,6 +112,22 @@ def test_strangers_can_do_what_the_table_says(ours, authority, settings):
     remote = from_other_host(server)
     people = {'remote': Person(remote), 'user': Person(remote, login=APP), 'local': Person(server), 'local user': Person(server, login=APP)}
     assert_columns(server, {(settings.__name__, who): person for who, person in people.items()})
+
+
+@pytest.mark.root
+@on_two_hosts
+def test_subtree_rules_allow_what_the_table_says(ours, authority):
+    server = await_readiness(with_subtree_rules(ours, authority).launch())
+    people = [Person(server, login=('digest', user + ':secret')) for user in rules.USERS]
+    assert_columns(server, dict(zip(RULE_COLUMNS, people)), b'value-behind-a-rule')
+
+
+def test_the_table_keeps_the_subtree_rules():
+    for row, cells in table().items():
+        permitted, read_only, foreign = (cells[column].partition(':') for column in RULE_COLUMNS)
+        is_write = re.match(r'op (CREATE|DELETE|SET_DATA|SET_ACL|MULTI$|REMOVE_RECURSIVE)|console (PUT|DELETE|POST znode)', row)
+        assert not is_write or 'yes' not in (read_only[0], foreign[0]), row
+        assert not set(foreign[2]) & set('RHV') and ('R' not in permitted[2] or foreign[0] == 'no'), row
 
 
 @pytest.mark.root

@@ -57,6 +57,7 @@ function statPart({ stat, kind, ttl_ms: ttl }) {
 function aclPart(znode) {
     if (znode.acl === null) return h("p", {}, "You have no permission to read it.");
     return h("div", {}, aclList(znode.acl),
+        znode.rule ? [h("p", {}, "A request also needs this subtree rule:"), h("pre", { class: "value", "aria-label": "Subtree rule" }, znode.rule)] : null,
         api.mayWrite() ? h("button", { type: "button", onclick: () => editAcl(znode) }, "Edit the ACL") : null);
 }
 
@@ -174,7 +175,7 @@ export function openZnode(element, path) {
             fill(buttons, [znode.stat, api.mayWrite()], () => actions(znode));
             fill(value, znode.data, () => valuePart(znode, choice));
             fill(stat, [znode.stat, znode.kind], () => statPart(znode));
-            fill(acl, [znode.acl, znode.stat, api.mayWrite()], () => aclPart(znode));
+            fill(acl, [znode.acl, znode.rule, znode.stat, api.mayWrite()], () => aclPart(znode));
             fill(watchers, watching, () => watcherPart(watching));
         },
         fail: (refusal) => fill(body, [refusal.message, refusal.znode, api.me.login], () => failurePart(path, refusal)),

@@ -177,6 +177,7 @@ void zk_replica_client_cut(zk_replica_t *replica, zk_replica_client_t *client)
 static void free_client(zk_replica_client_t *client)
 {
     zk_identities_release(client->identities);
+    zk_subtree_memo_clear(&client->subtree_memo);
     zk_free(client->large_response);
     zk_free(client);
 }

@@ -18,6 +18,7 @@
 #include "tree/path.h"
 #include "tree/quota.h"
 #include "zab/heartbeat.h"
+#include "wire/write_opcode.h"
 
 enum { SEQUENCE_BYTES = 12, SEQUENCE_WARNED_FROM = 1 << 30 };
 enum { COUNTED_ZNODES_PER_MS = 500 }; /* a low estimate, for a new quota */
@@ -365,13 +366,7 @@ zk_code_t zk_prepare_check(zk_replica_t *replica, const zk_requester_t *requeste
 
 /* ---- any operation ---- */
 
-/* The writes of opcodes.def.  The switch below has no default, so a write without a case does not compile. */
-typedef enum write_opcode {
-#define ZK_OPCODE(...)
-#define ZK_WRITE_OPCODE(op, value, ...) op##_WRITE = value,
-#include "wire/opcodes.def"
-} write_opcode_t;
-
+/* The switch below has no default, so a write without a case does not compile. */
 #pragma GCC diagnostic error "-Wswitch"
 
 zk_code_t zk_prepare_operation(zk_replica_t *replica, const zk_requester_t *requester, const zk_multi_op_t *op,
@@ -382,7 +377,7 @@ zk_code_t zk_prepare_operation(zk_replica_t *replica, const zk_requester_t *requ
     *txn_type = op->type;
     if (zk_prepare_is_too_new(replica, op->type))
         return ZK_CODE_UNIMPLEMENTED;
-    switch ((write_opcode_t)op->type) {
+    switch ((zk_write_opcode_t)op->type) {
     case ZK_OP_CREATE_WRITE:
     case ZK_OP_CREATE2_WRITE:
     case ZK_OP_CREATE_CONTAINER_WRITE:

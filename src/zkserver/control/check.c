@@ -18,6 +18,7 @@
 #include "server/settings.h"
 #include "store/datadir.h"
 #include "zkserver/control/own_id.h"
+#include "zkserver/control/rule_paths.h"
 #include "zkserver/control/upgrade_steps.h"
 #include "zkserver/service/protect.h"
 
@@ -125,6 +126,7 @@ int zk_verb_check(zk_verbs_t *verbs, const zk_verb_arguments_t *words,
     if (config->archive_dir != NULL && !zk_file_is_dir(config->archive_dir, verbs->pool))
         fprintf(verbs->err, "warning: archive.dir '%s' is not an accessible directory: nothing is archived until you "
                             "create or mount it\n", config->archive_dir);
+    zk_rule_paths_warn(config, verbs->err, verbs->pool);
     zk_own_id_warn(config, verbs->err, verbs->pool);
     zk_protect_warn(zk_places_of_server(config, instance->output_file, verbs->pool), verbs->err, verbs->pool);
     zk_upgrade_steps_print(config, verbs->err, verbs->pool);

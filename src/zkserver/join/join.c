@@ -253,7 +253,7 @@ static bool run_steps(zk_join_t *join)
     join->goes_on = zk_joiner_find(&join->self, join->data_dir, join->pool);
     if (join->goes_on)
         zk_join_say(join, "going on where an earlier call ended");
-    if (!reach_ensemble(join))
+    if (!reach_ensemble(join) || !zk_join_check_subtree_rules(join))
         return false;
     is_known = !join->goes_on && find_membership(join);
     if (!is_known && !prepare(join))

@@ -81,6 +81,8 @@ bool zk_join_write_files(zk_join_t *join, const char *list_lines, const char *di
 /* The ensemble's settings as KEY=VALUE lines: from `conf` or, if that word is disabled, from a member's health report.
  * The result may be NULL, or lack any setting. */
 const char *zk_join_read_settings(const zk_join_t *join);
+/* False, after an error, if the ensemble has subtree rules and this server has none. */
+bool zk_join_check_subtree_rules(const zk_join_t *join);
 
 /* Warn of each setting that must match on all members, and that this server's files have differently. */
 void zk_join_compare_settings(const zk_join_t *join);
