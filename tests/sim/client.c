@@ -14,6 +14,7 @@
 #include "wire/multi.h"
 #include "wire/opcode.h"
 #include "sim/client_check.h"
+#include "sim/rules.h"
 #include "sim/follow.h"
 #include "sim/origins.h"
 #include "sim/pages.h"
@@ -344,6 +345,20 @@ static bool ask_keeper(sim_t *sim, sim_client_t *client)
     return true;
 }
 
+static bool ask_denied(sim_t *sim, sim_client_t *client)
+{
+    zk_buffer_t frame = ZK_BUFFER_INIT;
+    sim_op_t *op;
+
+    if (!sim_rules_asks(sim))
+        return false;
+    op = begin_op(sim, client, SIM_OP_DENIED);
+    zk_write_int(&frame, op->xid);
+    sim_rules_draw(sim, op, &frame);
+    send_frame(sim, client, &frame);
+    return true;
+}
+
 static void ask(sim_t *sim, sim_client_t *client)
 {
     int kind = !client->only_reads                    ? draw_kind(sim)
@@ -503,7 +518,8 @@ static void think(sim_t *sim, void *object, uint64_t life, uint64_t b)
     if (client->state == SIM_CLIENT_CONNECTED &&
         client->ops_count < sim->config.outstanding_max && client->ops_count < SIM_OPS_MAX &&
         (client->ops_count == 0 || client->ops[client->ops_count - 1].kind != SIM_OP_CLOSE) &&
-        !ask_changes(sim, client) && !client->stopping && !ask_survey(sim, client) && !ask_keeper(sim, client))
+        !ask_changes(sim, client) && !client->stopping && !ask_survey(sim, client) && !ask_keeper(sim, client) &&
+        !ask_denied(sim, client))
         ask(sim, client);
     go_on(sim, client);
 }

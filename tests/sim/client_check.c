@@ -13,6 +13,7 @@
 #include "sim/follow.h"
 #include "sim/pages.h"
 #include "sim/keeper.h"
+#include "sim/rules.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -403,6 +404,9 @@ void sim_client_answered(sim_t *sim, sim_client_t *client, const sim_op_t *op, i
     switch (op->kind) {
     case SIM_OP_SURVEY:
         sim_survey_answered(sim, client, op->mode, err, body);
+        return;
+    case SIM_OP_DENIED:
+        sim_rules_answered(sim, client, op, err, body);
         return;
     case SIM_OP_CHANGES:
         sim_follow_answered(sim, client, zxid, err, body);

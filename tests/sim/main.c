@@ -34,9 +34,8 @@ static void usage(void)
         stderr,
         "usage: sim --seed N [--trace] [--without I,J] | --seeds A..B [--jobs N] | --shrink N | "
         "--twice N | --scenarios | --scenario NAME [--trace]\n"
-        "       sim_mutants --prove\n       [--alone | --together | --changes | --paired] [--surveys] [--brief] "
-        "[--mutation "
-        "NAME]\n");
+        "       sim_mutants --prove\n       [--alone | --together | --changes | --paired] [--surveys] [--rules] "
+        "[--brief] [--mutation NAME]\n");
 }
 
 static bool parse_range(const char *text, uint64_t *from, uint64_t *to)
@@ -87,6 +86,8 @@ int main(int argc, char **argv)
             options.only_alone = true;
         } else if (strcmp(argv[i], "--brief") == 0) {
             options.is_brief = true;
+        } else if (strcmp(argv[i], "--rules") == 0) {
+            options.has_rules = true;
         } else if (strcmp(argv[i], "--surveys") == 0) {
             options.surveys = true;
         } else if (strcmp(argv[i], "--paired") == 0) {

@@ -55,6 +55,8 @@ static void run(const void *what, const sim_run_options_t *options, uint64_t see
     }
     sim_config_draw(&config, seed, options->changes_servers);
     config.surveys = options->surveys;
+    config.has_rules = options->has_rules;
+    config.follows &= !config.has_rules; /* the feed of the whole tree needs every rule */
     if (options->only_alone)
         sim_config_alone(&config);
     sim = sim_create(&config, seed);
@@ -187,7 +189,8 @@ static void print_stats(const sim_stats_t *stats)
 static void print_failure(const sim_run_options_t *options, uint64_t seed, const char *failure)
 {
     printf("FAILED: seed %" PRIu64 ": %s\n", seed, failure);
-    printf("replay: sim --seed %" PRIu64 " --trace%s%s%s%s%s%s%s\n", seed, options->is_paired ? " --paired" : "",
+    printf("replay: sim --seed %" PRIu64 " --trace%s%s%s%s%s%s%s%s\n", seed,
+           options->is_paired ? " --paired" : "", options->has_rules ? " --rules" : "",
            options->only_alone ? " --alone" : "", options->only_together ? " --together" : "",
            options->changes_servers ? " --changes" : "", options->surveys ? " --surveys" : "",
            options->mutation != NULL ? " --mutation " : "",

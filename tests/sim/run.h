@@ -11,6 +11,7 @@ typedef struct sim_run_options {
     bool trace, only_alone, only_together;
     bool changes_servers;
     bool surveys;
+    bool has_rules;
     bool is_paired; /* see paired.c */
     bool is_brief; /* a scenario ends with its first variant, a proof with the first that fails */
     int jobs;

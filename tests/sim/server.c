@@ -629,6 +629,7 @@ static void make_options(sim_t *sim, sim_server_t *server, zk_replica_options_t 
     options->share_least = sim->config.share_least;
     options->rate_rules = &sim->config.rate;
     options->rate_rules_count = sim->config.rate.name != NULL;
+    options->subtree_rules = sim->rules;
     options->read_step_cost = sim->config.read_step_cost;
     options->apply_step_cost = sim->config.apply_step_cost;
     options->throttle_stall_ms = 100;

@@ -1,6 +1,7 @@
 /* sim.c -- runs one simulation: setup from a seed, a phase of faults, a calm phase, and the final
  * checks. */
 #include "sim/sim.h"
+#include "sim/rules.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -48,6 +49,7 @@ sim_t *sim_create(const sim_config_t *config, uint64_t seed)
 
     sim->config = *config;
     sim->arena = zk_arena_create();
+    sim->rules = config->has_rules ? sim_rules_create() : nullptr;
     zk_random_seed(&sim->server_random, seed * 4 + 1);
     zk_random_seed(&sim->net_random, seed * 4 + 2);
     zk_random_seed(&sim->disk_random, seed * 4 + 3);
@@ -134,6 +136,8 @@ void sim_destroy(sim_t *sim)
     sim_network_free(sim);
     sim_jobs_free(sim);
     sim_history_free(&sim->history);
+    if (sim->rules != nullptr)
+        zk_subtree_rules_destroy(sim->rules);
     zk_arena_destroy(sim->arena);
     zk_server_list_release(sim->servers_list);
     zk_server_list_release(sim->configured);
