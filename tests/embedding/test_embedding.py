@@ -80,6 +80,15 @@ def test_pkg_config_finds_the_installed_package(server, prefix, folder):
     run(folder + '/program', server.address)
 
 
+@pytest.mark.needs('gcc-12', 'g++-12')
+@pytest.mark.parametrize('compiler, standard', [('gcc-12', 'gnu89'), ('gcc-12', 'c99'), ('g++-12', 'c++11')])
+def test_the_installed_headers_need_no_new_compiler(server, prefix, folder, compiler, standard):
+    includes = ['-include%s' % path for path in sorted(Path(prefix, 'include').rglob('*.h'))]
+    run(compiler, '-std=' + standard, '-Wall', '-Werror', '-DTHREADED', *includes, '-o', folder + '/program',
+        PROJECT + '/program.c', *flags_of('paddock', prefix))
+    run(folder + '/program', server.address)
+
+
 @pytest.mark.parametrize('line, own_flags, package, function', [
     pytest.param('#define THREADED\n', [], 'paddock', 'zoo_create', id='defined'),
     pytest.param('#define THREADED 1\n', [], 'paddock', 'zoo_create', id='defined-as-1'),
