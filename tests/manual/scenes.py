@@ -376,7 +376,7 @@ def sharing(reader, box):
     standalone(box, SUPERUSER)
     box.run('zkcli -q create /kafka && zkcli -q create /solr')
     box.write('super.txt', 'super:PASSWORD\n')
-    box.write('/etc/paddock/default/subtree-rules', re.sub(r'sasl:\w+', 'ip:10.0.0.1', reader.page.block('none')))
+    box.write('/etc/paddock/default/subtree-rules', re.sub(r'sasl:\w+', 'ip:10.0.0.1', reader.page.block('/  ')))
     box.run('tee -a zoo.cfg', input=reader.page.block('enforce.subtreeRules'))
     reader.type('zkserver health')
     box.run('zkcli -q get /kafka', code=14)
