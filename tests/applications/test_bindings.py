@@ -44,9 +44,9 @@ def node_package(build):
     headers = Path(shutil.which('node')).resolve().parents[1] / 'include/node'
     need(f'{headers}/node.h')
     modules = fetching.from_npm_lock(NODE / 'package-lock.json')
-    package = shutil.copytree(modules / 'zookeeper', Path(cleanup.folder(), 'zookeeper'))
+    package = shutil.copytree(modules / 'zookeeper', Path(cleanup.folder(), 'zookeeper'),
+                              ignore=shutil.ignore_patterns('node_modules'))  # only its installation script needs them
     (package / 'node_modules').symlink_to(modules)
-    run('sed', '-i', 's/ DEFAULT,/ {},/', package / 'src/node-zk.cpp')  # as in docs/c-client.md
     (package / 'build/Release').mkdir(parents=True)
     compile_module(build, 'paddock_st', 'c++', package / 'src/node-zk.cpp', package / 'build/Release/zookeeper.node',
                    '-std=c++20', f'-I{headers}', '-I%s/nan' % modules)
