@@ -4,7 +4,7 @@ ClickHouse 26.7.2 uses KeeperMap, generateSerialID and S3Queue in both modes, an
 znodes must be equal with and without the extensions, on a standalone server and on a follower with use_xid_64. Other tests cover
 KeeperMap with <root> and <identity>, and the rejected handshakes.
 
-ClickHouse 26.11.1 uses the same tables on a standalone server. On a follower, it runs transactions with COMMIT and ROLLBACK, and
+ClickHouse 26.12.0 uses the same tables on a standalone server. On a follower, it runs transactions with COMMIT and ROLLBACK, and
 the cleanup of their log. Both versions must log the flags that they have read.
 
 With `pytest --long -s`, the tests print the number of ClickHouse's requests with and without the extensions.
@@ -48,7 +48,7 @@ def chdb_26_7():
     return next(fetching.from_npm('chdb', '3.4.0').glob('@chdb/lib-*/libchdb.so'))
 
 
-def chdb_26_11():
+def chdb_26_12():
     return fetching.from_pypi(Path(__file__).with_name('chdb-core') / 'requirements.txt')
 
 
@@ -60,7 +60,7 @@ class ClickHouse:
         self.log = config.with_name('clickhouse.log')
         config.write_text(CONFIG.format(server=server, log=self.log, settings=''.join(
             '<%s>%s</%s>' % (name, value, name) for name, value in settings.items())))
-        self.server = server
+        self.server, self.release = server, release
         self.process = spawn(sys.executable, Path(__file__).with_name('chdb_session.py'), release(), config,
                              config.parent / 'data', stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True,
                              cwd=config.parent, env=environment(AWS_EC2_METADATA_DISABLED='true'))
@@ -100,18 +100,25 @@ def use_map(clickhouse, requests):
 
 
 def use_queue(clickhouse, mode):
+    """In chDB 26.12.0 a queue never feeds its materialized view, with ZooKeeper too, so there a query reads the queue."""
+    def taken():
+        if not has_view:
+            clickhouse.ask('INSERT INTO taken SELECT n FROM queue SETTINGS stream_like_engine_allow_direct_select = 1')
+        return clickhouse.ask('SELECT n FROM taken ORDER BY n').split()
+
+    has_view = clickhouse.release is chdb_26_7
     files = {'%d.csv' % number: '%d\n' % number for number in range(5)}
     clickhouse.ask("CREATE TABLE queue (n UInt64) ENGINE = S3Queue('%s/*.csv', NOSIGN, 'CSV') SETTINGS mode = '%s', "
                    "keeper_path = '/queue', polling_min_timeout_ms = 100, polling_max_timeout_ms = 200, "
-                   'processing_threads_num = 1' % (bucket.serve(files), mode))
+                   'processing_threads_num = 1%s' % (bucket.serve(files), mode, '' if has_view else ', commit_on_select = 1'))
     clickhouse.ask('CREATE TABLE taken (n UInt64) ENGINE = Memory')
-    clickhouse.ask('CREATE MATERIALIZED VIEW taker TO taken AS SELECT n FROM queue')
+    if has_view:
+        clickhouse.ask('CREATE MATERIALIZED VIEW taker TO taken AS SELECT n FROM queue')
     for count in 5, 8:
         files.update({'%d.csv' % number: '%d\n' % number for number in range(count)})
-        wait_for_value(lambda: clickhouse.ask('SELECT n FROM taken ORDER BY n').split(), list(map(str, range(count))),
-                       'each file once')
+        wait_for_value(taken, list(map(str, range(count))), 'each file once')
     for table in 'taker', 'queue', 'taken':
-        clickhouse.ask('DROP TABLE %s SYNC' % table)
+        clickhouse.ask('DROP TABLE IF EXISTS %s SYNC' % table)
 
 
 def use_replicated_table(clickhouse, requests):
@@ -141,7 +148,8 @@ def use_everything(server, **settings):
     for mode in 'unordered', 'ordered':
         use_queue(clickhouse, mode)
     print(settings, requests)
-    return (table, paths(Client(server), '/')), requests
+    own_id = clickhouse.ask('SELECT serverUUID()').strip()  # random, and the name of the znode of its session
+    return (table, [path.replace(own_id, 'UUID') for path in paths(Client(server), '/')]), requests
 
 
 @pytest.fixture(scope='module')
@@ -168,11 +176,11 @@ def test_the_same_at_a_follower_with_long_xids_a_root_and_a_login(ours, plain):
 
 
 def test_a_later_release_gets_the_same_results_with_the_key(ours):
-    without, with_key = (use_everything(Server(ours, {**PATIENT, **cfg}).start(), release=chdb_26_11)[0] for cfg in ({}, KEY))
+    without, with_key = (use_everything(Server(ours, {**PATIENT, **cfg}).start(), release=chdb_26_12)[0] for cfg in ({}, KEY))
     assert with_key == without
 
 
-@pytest.mark.parametrize('release', [chdb_26_7, chdb_26_11])
+@pytest.mark.parametrize('release', [chdb_26_7, chdb_26_12])
 def test_it_reads_the_flags_as_intended(ours, release):
     clickhouse = ClickHouse(Server(ours, {**PATIENT, **KEY}).start(), release)
     clickhouse.ask(MAP)
@@ -184,7 +192,7 @@ def test_it_reads_the_flags_as_intended(ours, release):
 def test_transactions_commit_and_roll_back_at_a_follower(ours):
     ensemble = Ensemble([ours] * 3, cfg={**PATIENT, **KEY}).start(leader=3)
     wait_for_value(lambda: flags_at(ensemble[1]), FLAGS, 'the flags')
-    clickhouse = ClickHouse(ensemble[1], chdb_26_11)
+    clickhouse = ClickHouse(ensemble[1], chdb_26_12)
     clickhouse.ask('CREATE TABLE t (n UInt64) ENGINE = MergeTree ORDER BY n')
     for number, end in enumerate(('COMMIT', 'ROLLBACK', 'COMMIT')):
         for query in 'BEGIN TRANSACTION', 'INSERT INTO t SELECT %d' % number, end:
