@@ -19,7 +19,7 @@ def test_a_broker_and_a_bookie(ours):
         'bindAddress': '127.0.0.1', 'advertisedAddress': '127.0.0.1', 'loadBalancerOverrideBrokerNicSpeedGbps': 1,
         'managedLedgerDefaultEnsembleSize': 1, 'managedLedgerDefaultWriteQuorum': 1, 'managedLedgerDefaultAckQuorum': 1,
         'brokerDeduplicationEnabled': 'true', 'brokerDeleteInactiveTopicsEnabled': 'false'}))
-    pulsar.wait_for_log('broker', 'messaging service is ready')
+    pulsar.wait_for_log('broker', 'Messaging service is ready')
     pulsar.start_workload()
     pulsar.disrupt()
     pulsar.verify()
