@@ -41,6 +41,9 @@ update_clone() {
 stage_root() {
     rm -rf --one-file-system "$root"
     "$here/unix/debian-root.sh" create "$root" "$release" sudo,git,ca-certificates
+    # Behind a TLS proxy, the new system needs the certificate authorities that were added to this machine.
+    cp -RL /usr/local/share/ca-certificates "$root/usr/local/share"
+    as_root update-ca-certificates
     as_root useradd --create-home --shell /bin/bash $user
     echo "$user ALL=(ALL) NOPASSWD: ALL" >"$root/etc/sudoers.d/$user"
 }
