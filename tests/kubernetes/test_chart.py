@@ -289,6 +289,24 @@ def test_without_the_api_a_new_pod_is_not_ready(release):
     assert role_at(2181, release[1].address) and not release[1].is_ready and release.voters(release[0]) == [1]
 
 
+def test_subtree_rules_change_without_a_restart_and_do_not_hinder_scaling(release):
+    def readers(path):
+        return [ordinal for ordinal in range(3) if 'Insufficient' not in
+                release[ordinal].execute('sh', '-c', f'zkcli get {path} 2>&1; true')]
+
+    install(release, 2, '--set', 'subtreeRules=/ none\n/a r ip:*')
+    upgrade(release, 3)
+    assert (readers('/a'), readers('/b')) == ([0, 1, 2], [])
+    pods = list(release.kubelet.pods.values())
+    upgrade(release, 3, '--set', 'subtreeRules=/ none\n/b r ip:*')
+    for pod in pods:
+        pod.fill_volumes()
+    release.until(lambda: (readers('/a'), readers('/b')) == ([], [0, 1, 2]), 'the new rules')
+    assert list(release.kubelet.pods.values()) == pods
+    upgrade(release, 2)
+    assert LEFT % 3 in release.take_hooks()[2]
+
+
 # ---- TLS
 
 

@@ -6,7 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from harness import options
+from harness import options, wire
+from harness.client import Client
 from harness.processes import run, spawn, wait_for_exit
 from harness.server import role_at
 from harness.waiting import wait_for
@@ -76,6 +77,36 @@ def test_a_server_that_has_left_starts_without_a_vote_and_takes_no_earlier_list(
     listed = Path(re.search('dynamicConfigFile=(.*)', pod.config.read_text())[1])
     assert listed.suffix == '.200000004' and 'server.2=%s:2888:3888:observer\n' % (HOST % 1) in listed.read_text()
     assert role_at(2181) is None and pod.config.stat().st_mode & 0o777 == 0o600
+
+
+def test_a_server_reloads_when_its_subtree_rules_are_replaced(pod):
+    def publish(version, text):
+        """As a kubelet does: the file is a link into a directory, and the link to that directory is replaced."""
+        (pod.home / version).mkdir()
+        (pod.home / version / 'rules').write_text(text)
+        (pod.home / '..next').symlink_to(version)
+        (pod.home / '..next').rename(pod.home / '..data')
+
+    def readable():
+        with Client(2181) as client:
+            return [path for path in ('/a', '/b') if client.error(wire.GET_DATA, wire.path_watch(path)) != wire.NO_AUTH]
+
+    publish('1', '/a none\n')
+    (pod.home / 'rules').symlink_to('..data/rules')
+    with open(pod.home / 'settings', 'a', encoding='utf-8') as settings:
+        settings.write(f'enforce.subtreeRules={pod.home}/rules\n')
+    pod.save(2, 'server.2=%s:2888:3888\n' % (HOST % 1))
+    (pod.home / 'data/initialize').touch()
+    process = pod.start('is accepting connections now')
+    wait_for(lambda: role_at(2181), 'the election')
+    assert readable() == ['/b']
+    publish('2', '/b nothing\n')
+    wait_for(lambda: 'nothing is applied' in Path(process.log_path).read_text(), 'the failed reload')
+    assert readable() == ['/b']
+    publish('3', '/b none\n')
+    wait_for(lambda: readable() == ['/a'], 'the new rules')
+    process.terminate()
+    assert wait_for_exit(process) == 0
 
 
 def test_the_chart_has_the_version_of_the_programs(build):

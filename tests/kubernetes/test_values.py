@@ -49,6 +49,14 @@ def test_other_variables_are_accepted(render):
         SERVER_JVMFLAGS='-Dzookeeper.ssl.keyStore.password=$(ZOO_PASSWORD)').items()]}))
 
 
+def test_a_change_of_the_subtree_rules_does_not_restart_the_pods(render):
+    texts = '/kafka cdrwa sasl:kafka\n', '\ufeff  /<\u4e2d>\tr ip:* # {{ "x" }}\r\n'
+    first, second = (render(yaml.safe_dump({'subtreeRules': text})) for text in texts)
+    assert first['StatefulSet'] == second['StatefulSet']
+    assert tuple(each['ConfigMap']['data']['subtree-rules'] for each in (first, second)) == texts
+    assert 'cannot both be set' in render('{subtreeRules: / none, config: {enforce.subtreeRules: /a}}', 1)
+
+
 def test_the_volume_size_is_a_quantity(render):
     render('persistence: {size: 1.5G}')
     assert 'such as 10Gi' in render('persistence: {size: 10GB}', 1)

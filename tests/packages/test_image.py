@@ -543,6 +543,8 @@ SECURITY = ' asks for security and cannot be applied'
     ({'ZOO_ssl.clientAuth': 'need'}, 'ZOO_ssl_clientAuth' + SECURITY),
     ({'ZOO_ENABLE_AUTH': 'yes'}, 'needs users'),
     ({'ZOO_CFG_enforce_auth_digestUsers': ''}, 'would accept any password'),
+    ({'ZOO_CFG_enforce_subtreeRules': ''}, 'enforce.subtreeRules'),
+    ({'ZOO_CFG_EXTRA': 'enforce.subtreeRules=/missing'}, '/missing'),
     ({'ZOO_SERVER_PASSWORDS': 'hush'}, 'ZOO_SERVER_PASSWORDS' + SECURITY),
     ({'ZOO_TLS_CLIENT_KEYSTORE_FILE': '/a.jks'}, 'ZOO_TLS_CLIENT_KEYSTORE_FILE' + SECURITY),
     ({'ZOO_CFG_SSL_QUORUM': 'true'}, 'ZOO_CFG_SSL_QUORUM' + SECURITY),

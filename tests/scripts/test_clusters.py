@@ -168,6 +168,21 @@ def test_a_new_server_takes_over_the_settings_of_the_others(home, cluster):
     wait_for(lambda: '/audited' in audit.read_text(), 'the audit log of the new server', ignore=FileNotFoundError)
 
 
+def test_a_new_server_enforces_the_subtree_rules_of_the_others(home, cluster):
+    cluster.make('--no-start')
+    rules = cluster.dir / 'subtree-rules'
+    rules.write_text('/ none\n/kafka cdrwa ip:*\n')
+    for sid in (1, 2, 3):
+        cluster.change(sid, 'tickTime=', f'enforce.subtreeRules={rules}\ntickTime=')
+    cluster.call('start')
+    cluster.call('add')
+    added = f'localhost:{PORT + 3}'
+    assert 'Created' in home.cli(added, 'create', '/kafka').stderr
+    assert 'Insufficient permission' in home.cli(added, 'create', '/solr', code=1).stderr
+    cluster.call('remove', '1', '--yes')
+    cluster.call('restart')
+
+
 def test_no_server_with_a_plain_port_is_added_to_those_without(cluster):
     cluster.make()
     cluster.call('add')

@@ -117,11 +117,12 @@ def test_a_service_gets_every_path_of_its_configuration_and_loses_it_again(lists
     Path(folder, 'jaas.conf').write_text(
         'Server { org.apache.zookeeper.server.auth.DigestLoginModule required user_a="b"; };')
     Path(folder, 'password').write_text('x\n')
+    Path(folder, 'rules').write_text('/kafka cdrwa sasl:a\n')
     Path(folder, 'archive').mkdir()
     one.write_config('dataLogDir=E:/txns', 'archive.dir=E:/archive', 'audit.enable=true', 'audit.file=E:/audit/a.log',
                      f'secureClientPort={free_port()}', 'ssl.keyStore.location=E:/tls/localhost.pem',
                      'ssl.trustStore.location=E:/tls/ca.pem', 'ssl.quorum.keyStore.passwordPath=E:/password',
-                     'java.security.auth.login.config=E:/jaas.conf', data='E:/data')
+                     'java.security.auth.login.config=E:/jaas.conf', 'enforce.subtreeRules=E:/rules', data='E:/data')
     assert warnings(server(one, 'install', '-n', 'One').stderr) == []
     server(one, 'start')
     write(one.port, '/secret')
@@ -132,7 +133,7 @@ def test_a_service_gets_every_path_of_its_configuration_and_loses_it_again(lists
         return lists.faults(
             [f'E:\\{path.name}' for path in Path(folder).iterdir()], *installed_rules('E:\\zk', *service)[:-1],
             *((f'E:\\{name}*', 'data', *service) for name in ('data', 'txns', 'archive', 'audit\\a.log', 'audit')),
-            *((f'E:\\{name}', 'keys', *service) for name in ('tls\\localhost.pem', 'password', 'jaas.conf')),
+            *((f'E:\\{name}', 'keys', *service) for name in ('tls\\localhost.pem', 'password', 'jaas.conf', 'rules')),
             ('E:\\tls\\ca.key', 'keys'), ('E:\\tls\\ca.pem', 'programs', *service), ('E:\\tls*', 'programs'),
             ('E:\\out.export', 'exports'), ('E:\\out.backup', 'exports'))
 

@@ -206,8 +206,8 @@ read_free_keys() {
     local name key
     for name in "${!ZOO_CFG_@}"; do
         key=${name#ZOO_CFG_}
-        # The server rejects an empty list of users.  Without the setting it would accept any password.
-        if [[ $key = *[a-z]* ]] && { take "${name%_FILE}" || [[ $key = *_digestUsers* ]]; }; then
+        # The server rejects an empty name for these files.  Without the setting it would not be protected.
+        if [[ $key = *[a-z]* ]] && { take "${name%_FILE}" || [[ $key =~ _(digestUsers|subtreeRules) ]]; }; then
             key=${key%_FILE}
             put "${key//_/.}" "$REPLY" "$name"
         fi
