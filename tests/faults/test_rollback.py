@@ -95,6 +95,14 @@ def test_release_3_10_has_an_admin_port_only_on_request(build, ours, setting, co
     assert ('admin port' in check(build, server, '3.10.0', code)) == (code == LOSS)
 
 
+@pytest.mark.parametrize('release, port, code', [('3.9.6', None, OK), ('3.10.0', None, REFUSAL), ('3.10.0', 7000, OK)])
+def test_release_3_10_needs_a_port_for_prometheus(build, ours, release, port, code):
+    server = Server(ours).start()
+    server.cfg.update({'metricsProvider.className': 'org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider',
+                       'metricsProvider.httpPort': port})
+    assert ('set metricsProvider.httpPort=7000' in check(build, server, release, code)) == (code == REFUSAL)
+
+
 def test_the_record_limit_of_each_release(ours, roll_back):
     server = Server(ours, {'jute.maxbuffer': 2000000}).start()
     Client(server).create('/a', bytes(1500000))

@@ -6,8 +6,9 @@
 #include "zktool/configured.h"
 #include "zktool/tool.h"
 
-/* A release of ZooKeeper: 30802 is 3.8.2, 30800 is 3.8 without a patch number. */
-enum { ZK_TOOL_JAVA_NEWEST = 30900 };
+/* A release of ZooKeeper: 30802 is 3.8.2, 30800 is 3.8 without a patch number.  The default is not 3.10, whose verdict
+ * would hide from users of 3.9 that their admin port is open, or that their tree is too deep. */
+enum { ZK_TOOL_JAVA_DEFAULT = 30900 };
 
 /* Parse TEXT ("3.8", "3.8.2"); false if it is not a release, or it is older than 3.4. */
 bool zk_tool_java_release(const char *text, int *release);
