@@ -1,6 +1,6 @@
 """differences.py -- says how a server behaves where servers are known to differ; DIFFERENCES.md explains each.
 
-Ours behaves as the reference, 3.9.6. A distribution's server is older, and a few faults of
+Ours behaves as the reference, 3.10.0. A distribution's server is older, and a few faults of
 the Java server are not copied. A Profile describes the behaviour of one server at each point.
 The two profiles alone determine what a comparison avoids or maps, so a comparison of two
 servers with equal profiles hides nothing.
@@ -20,12 +20,13 @@ Profile = collections.namedtuple('Profile', (
     'ipv6_acl',             # D8  ip ACLs may hold IPv6 addresses
     'own_watches_only',     # D11 checkWatches ignores the watches of other connections
     'replay_checks_read',   # D19 events of setWatches need READ on the node
+    'acl_in_flight',        # D16 a write is checked against a setACL that is still in flight
     'keeps_java_faults',    # D10 accepts what the faults list of the description names
 ))
 
-JAVA_38 = Profile('java 3.8', False, False, False, False, False, False, False, False, False, False, True)
-JAVA_39 = Profile('java 3.9', True, True, True, True, True, True, True, True, True, False, True)
-OURS = Profile('ours', True, True, True, True, True, True, True, True, True, True, False)
+JAVA_38 = Profile('java 3.8', False, False, False, False, False, False, False, False, False, False, False, True)
+JAVA_39 = Profile('java 3.9', True, True, True, True, True, True, True, True, True, False, False, True)
+OURS = Profile('ours', True, True, True, True, True, True, True, True, True, True, True, False)
 
 
 def profile_of(server):
@@ -39,7 +40,8 @@ def profile_of(server):
     if release < (3, 9):
         return JAVA_38
     return JAVA_39._replace(exists_checks_read=release >= (3, 9, 2), top_level_check=release >= (3, 9, 3),
-                            ipv6_acl=release >= (3, 9, 4), replay_checks_read=release >= (3, 9, 6))
+                            ipv6_acl=release >= (3, 9, 4), replay_checks_read=release >= (3, 9, 6),
+                            acl_in_flight=release >= (3, 9, 7))
 
 
 def common(a, b):

@@ -549,7 +549,7 @@ class Schedule:
 
     def ends_batch(self, op):
         """Whether nothing may be pipelined after OP: D16, D17."""
-        return (op.op == w.SET_ACL or may_break_off(op) or
+        return (op.op == w.SET_ACL and not self.profile.acl_in_flight or may_break_off(op) or
                 self.enforced_quota and op.op in QUOTA_OPS)
 
     def batch(self, session):

@@ -88,7 +88,7 @@ def test_mntr_has_every_key(replies, java_replies):
 
 
 def test_envi_has_the_same_keys(replies, java_replies):
-    assert replies['envi'] == java_replies['envi']
+    assert replies['envi'] == sorted(key.replace('jvm.memory.', 'os.memory.') for key in java_replies['envi'])  # D20
 
 
 @pytest.mark.parametrize('word', WORDS)

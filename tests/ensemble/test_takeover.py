@@ -14,7 +14,7 @@ from harness.trees import same_tree
 
 RELEASES = [pytest.param('3.4.14', marks=pytest.mark.apart('ZooKeeper 3.4 has no TLS')),
             *(pytest.param(release, marks=pytest.mark.long) for release in ('3.5.10', '3.6.4', '3.7.2', 'debian', '3.8.6')),
-            releases.REFERENCE, '3.10.0']
+            releases.PREVIOUS, releases.REFERENCE]
 
 
 @pytest.mark.parametrize('release', RELEASES)

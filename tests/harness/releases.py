@@ -10,25 +10,33 @@ from harness import cleanup, network, once, options
 from harness.processes import need, run
 from harness.server import JAVA_FOR_SHORT_RUNS, Server
 
-REFERENCE = '3.9.6'
-_DEPENDENCY = '<dependency><groupId>%s</groupId><artifactId>%s</artifactId><version>%s</version></dependency>'
+REFERENCE = '3.10.0'
+PREVIOUS = '3.9.6'  # of the series before REFERENCE, and the last that opens an admin port by default
 _POM = ('<project><modelVersion>4.0.0</modelVersion><groupId>paddock.tests</groupId><artifactId>release</artifactId>'
         '<version>1</version><dependencies>%s</dependencies></project>')
-_LIBRARIES = (('org.slf4j', 'slf4j-simple', '2.0.13'), ('org.slf4j', 'slf4j-api', '2.0.13'),
+_LIBRARIES = (('org.slf4j', 'slf4j-simple', '2.0.20'), ('org.slf4j', 'slf4j-api', '2.0.20'),
               ('io.dropwizard.metrics', 'metrics-core', '4.1.12.1'), ('org.xerial.snappy', 'snappy-java', '1.1.10.5'))
-# What the binary distribution of REFERENCE adds for the admin port and the Prometheus port.
-_HTTP = (('org.eclipse.jetty', 'jetty-servlet', '9.4.58.v20250814'), ('com.fasterxml.jackson.core', 'jackson-databind', '2.22.2'),
-         ('org.apache.zookeeper', 'zookeeper-prometheus-metrics', '3.9.3'))  # Maven has no build of it for REFERENCE
-# Optional since 3.10, and needed for TLS.
-_NETTY = (('io.netty', 'netty-handler', '4.1.138.Final'), ('io.netty', 'netty-transport-native-epoll', '4.1.138.Final'))
+# What the binary distribution of a release adds for the admin port and the Prometheus port.
+_HTTP = {
+    REFERENCE: (('org.eclipse.jetty.ee10', 'jetty-ee10-servlet', '12.1.12'), ('com.fasterxml.jackson.core', 'jackson-databind', '2.22.3'),
+                ('org.apache.zookeeper', 'zookeeper-prometheus-metrics', REFERENCE)),
+    PREVIOUS: (('org.eclipse.jetty', 'jetty-servlet', '9.4.58.v20250814'), ('com.fasterxml.jackson.core', 'jackson-databind', '2.22.2'),
+               ('org.apache.zookeeper', 'zookeeper-prometheus-metrics', '3.9.3'))}  # Maven has no build of it for PREVIOUS
+# Optional since 3.10, and needed for TLS. Without the native library, Netty would not use epoll as it does in the distribution.
+_NETTY = (('io.netty', 'netty-handler', '4.1.138.Final'), ('io.netty', 'netty-transport-native-epoll', '4.1.138.Final', 'linux-x86_64'))
 _failures = {}  # by version, so that only one test waits for an unreachable repository
+
+
+def _dependency(artifact):
+    tags = ('groupId', 'artifactId', 'version', 'classifier')
+    return '<dependency>%s</dependency>' % ''.join(f'<{tag}>{text}</{tag}>' for tag, text in zip(tags, artifact))
 
 
 def _download(version, folder, more):
     """Returns the reason of a failure, or None."""
     netty = _NETTY if tuple(map(int, version.split('.'))) >= (3, 10) else ()
     artifacts = (('org.apache.zookeeper', 'zookeeper', version), *_LIBRARIES, *netty, *more)
-    (folder / 'pom.xml').write_text(_POM % ''.join(_DEPENDENCY % artifact for artifact in artifacts))
+    (folder / 'pom.xml').write_text(_POM % ''.join(map(_dependency, artifacts)))
     try:
         with network.of_the_machine():
             done = run('mvn', '--batch-mode', '--quiet', '--file', folder / 'pom.xml',
@@ -41,13 +49,15 @@ def _download(version, folder, more):
 
 
 def classpath(version, with_http=False):
-    """The `java_classpath` of a Server that runs release VERSION, such as '3.4.14'. Only WITH_HTTP can it open HTTP ports."""
+    """The `java_classpath` of a Server that runs release VERSION, such as '3.4.14'.
+
+    Only WITH_HTTP can it open HTTP ports, and VERSION must then be REFERENCE or PREVIOUS."""
     folder = Path(options.ROOT, 'build-test', 'zookeeper', version + '-http' * with_http)
     folder.parent.mkdir(parents=True, exist_ok=True)
     with once.is_missing(folder) as is_missing:
         if is_missing:
             need('mvn')
-            _failures[version] = _failures.get(version) or _download(version, folder, _HTTP if with_http else ())
+            _failures[version] = _failures.get(version) or _download(version, folder, _HTTP[version] if with_http else ())
             if _failures[version]:
                 raise SkipTest('cannot download ZooKeeper %s: %s' % (version, _failures[version]))
     return '%s/*' % folder

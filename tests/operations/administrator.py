@@ -92,6 +92,8 @@ class Administrator(Operator):
     """Has the steps of `Operator` on files, without its checks. `roster` lists the members of the ensemble. All of them
     must serve, except those that the plan has `stopped`."""
 
+    java_release = releases.REFERENCE
+
     def __init__(self, plan, build, is_java, timeout):
         super().__init__(plan, build, is_java, timeout)
         self.tier3()
@@ -100,7 +102,7 @@ class Administrator(Operator):
         self.authorities = {}
         if 'zookeeper' in plan or is_java:
             for host in self.machines:
-                host.java_classpath = releases.classpath(releases.REFERENCE)
+                host.java_classpath = releases.classpath(self.java_release)
         if 'tls' in self.layout:
             for host in self.machines:
                 host.cfg.update({'sslQuorum': 'true', 'ssl.quorum.keyStore.location': host.home + '/key.pem',

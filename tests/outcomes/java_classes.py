@@ -10,8 +10,8 @@ OPTIONAL = '-XX:+IgnoreUnrecognizedVMOptions'  # Java before 13 cannot write suc
 
 def java_options():
     """Creates the archive if it is missing, from the classes that a leader with quorum TLS has loaded."""
-    folder = Path(options.ROOT, 'build-test', 'zookeeper', releases.REFERENCE + '-classes')
-    releases.classpath(releases.REFERENCE)
+    folder = Path(options.ROOT, 'build-test', 'zookeeper', Player.java_release + '-classes')
+    releases.classpath(Player.java_release)
     with once.is_missing(folder) as is_missing, cleanup.scope():
         if is_missing:
             player = Player('plain; secure 123 shared-ca; deploy 123; check; stop 3', None, is_java=True)

@@ -50,6 +50,8 @@ FILES = {
 class Player(Administrator):
     """Only `check`, `serve` and `failover` find outcomes, and the plan continues after them. Any other step that fails is an error."""
 
+    java_release = '3.9.6'  # of the recorded column; after a change, play that column again
+
     def __init__(self, plan, build, is_java):
         self.limits = ZOOKEEPER if is_java else PADDOCK
         super().__init__(f'{ORDER} {self.limits.settings} {plan}', build, is_java, self.limits.service)

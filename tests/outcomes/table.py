@@ -4,12 +4,12 @@ import fcntl
 import os
 from pathlib import Path
 
-from harness import releases
 from outcomes.cases import TABLES, TITLES
+from outcomes.player import Player
 from outcomes.ranking import RANKING
 
 DIRECTORY = Path(__file__).with_name('tables')
-COLUMNS = {'zookeeper': 'ZooKeeper ' + releases.REFERENCE, 'release': 'last release', 'present': 'present code'}
+COLUMNS = {'zookeeper': 'ZooKeeper ' + Player.java_release, 'release': 'last release', 'present': 'present code'}
 REASON = 'reason'  # why a cell of the present code may be worse than that of the last release; written by hand
 NOT_PLAYED = '-'
 

@@ -72,7 +72,7 @@ class OwnImage:
         run('chmod', '-R', '755', scripts)
         self.mounts = {'/usr/lib': '/usr/lib', '/lib64': '/lib64', str(java.parents[1]): java.parents[1],
                        **{str(path): path for path in Path('/etc').glob('java-*')}, '/usr/local/bin': scripts,
-                       '/jars': releases.classpath(releases.REFERENCE, with_http=True)[:-2]}
+                       '/jars': releases.classpath(releases.PREVIOUS, with_http=True)[:-2]}
         self.env = {'JAVA': java, 'JAVA_FLAGS': ' '.join(JAVA_FOR_SHORT_RUNS)}
 
 

@@ -25,6 +25,7 @@ from manual import pages
 
 pytestmark = pytest.mark.root
 
+RELEASES = (releases.PREVIOUS, releases.REFERENCE)
 OK, LOSS, REFUSAL = range(3)
 PLAIN, SECURE, ADMIN, METRICS = 2181, 2281, 8080, 7000
 LOCAL, REMOTE = '127.0.0.1', network.address(1)  # both are addresses of server 1
@@ -65,11 +66,6 @@ def find_examples():
 EXAMPLES = find_examples()
 ON_WINDOWS = [name for name, settings in EXAMPLES.items() if NEEDS_WINDOWS.search(str(settings))]
 IN_CI = next(name for name, settings in EXAMPLES.items() if name.startswith('tls.md') and 'secureClientPort' in settings)
-
-
-@pytest.fixture(scope='module')
-def classpath(java):
-    return releases.classpath(releases.REFERENCE, with_http=True)
 
 
 @pytest.fixture(scope='module')
@@ -191,10 +187,10 @@ class Prober:
 # ---- the verdict
 
 
-def check(build, server):
+def check(build, server, release):
     """The exit code, and the lines with a LOSS, a REFUSAL or UNVERIFIED."""
     flags = ' '.join('-D%s=%s' % item for item in server.props.items())
-    done = run(build.tool, 'check', '--for', 'java', '--release', releases.REFERENCE, server.write_config(), code=None,
+    done = run(build.tool, 'check', '--for', 'java', '--release', release, server.write_config(), code=None,
                env=environment(SERVER_JVMFLAGS=flags))
     assert done.stdout.startswith('a Java server'), done.stderr
     return done.returncode, '\n'.join(re.findall(r'(?:LOSS|REFUSAL|UNVERIFIED): .*', done.stdout))
@@ -225,9 +221,11 @@ def compare(code, findings, before, after):
     assert bool(gained or lost) == (code == LOSS), findings
 
 
+@pytest.mark.parametrize('release', RELEASES)
 @pytest.mark.parametrize('name', [pytest.param(name, marks=() if name == IN_CI else pytest.mark.long)
                                   for name in EXAMPLES if name not in ON_WINDOWS])
-def test_the_verdict_describes_zookeeper(build, java, classpath, ca, name):
+def test_the_verdict_describes_zookeeper(build, java, ca, name, release):
+    classpath = releases.classpath(release, with_http=True)
     prober = Prober(EXAMPLES[name], ca)
     server = [member.launch() for member in create_servers(build.server, EXAMPLES[name], ca)][0]
     assert prober.starts(server)
@@ -241,7 +239,7 @@ def test_the_verdict_describes_zookeeper(build, java, classpath, ca, name):
     server.stop()
     server.java_classpath = classpath
     for is_last in (False, True):
-        code, findings = check(build, server)
+        code, findings = check(build, server, release)
         compare(code, findings, before, prober.allowed() if prober.starts(server.launch(java)) else None)
         server.kill()
         if not follow_advice(server, findings):
@@ -249,11 +247,12 @@ def test_the_verdict_describes_zookeeper(build, java, classpath, ca, name):
         assert not is_last, 'the advice was incomplete: ' + findings
 
 
+@pytest.mark.parametrize('release', RELEASES)
 @pytest.mark.parametrize('name', ON_WINDOWS)
-def test_an_example_for_a_windows_domain_is_a_refusal(build, name):
+def test_an_example_for_a_windows_domain_is_a_refusal(build, name, release):
     """These examples cannot run here, so only the verdict is checked."""
     server = Server(build.server).start()
     server.stop()
     server.cfg.update(EXAMPLES[name], serverCnxnFactory=certificates.NETTY)
-    code, findings = check(build, server)
+    code, findings = check(build, server, release)
     assert code == REFUSAL and NEEDS_WINDOWS.search(findings)

@@ -39,8 +39,8 @@ EXAMPLES = {
 ELSEWHERE = ('dynamicConfigFile', 'oraclePath')  # they exclude the server list of the rounds
 
 
-def check(build, config, code, flags=''):
-    return run(build.tool, 'check', '--for', 'java', '--release', releases.REFERENCE, config, code=code,
+def check(build, config, code, flags='', release=releases.REFERENCE):
+    return run(build.tool, 'check', '--for', 'java', '--release', release, config, code=code,
                env=environment(SERVER_JVMFLAGS=flags)).stdout
 
 
@@ -62,9 +62,10 @@ def store_settings(ca, kind):
 
 
 @pytest.mark.root
+@pytest.mark.parametrize('release', [pytest.param(releases.PREVIOUS, marks=pytest.mark.long), releases.REFERENCE])
 @pytest.mark.parametrize('number', [pytest.param(number, marks=[pytest.mark.long] * (number > 0))
                                     for number in range(max(map(len, CHOICES.values())))])
-def test_zookeeper_serves_with_every_verified_setting(build, java, folder, own_network, number):
+def test_zookeeper_serves_with_every_verified_setting(build, java, folder, own_network, number, release):
     is_on = number % 2 == 0
     ca = certificates.Authority(folder)
     ca.issue('server', '/CN=zk', certificates.HERE)
@@ -92,8 +93,8 @@ def test_zookeeper_serves_with_every_verified_setting(build, java, folder, own_n
     member = ensemble.start(leader=3)[1]
     member.stop()
     flags = ' '.join('-D%s=%s' % item for item in member.props.items())
-    assert not re.search('UNVERIFIED|REFUSAL', check(build, member.write_config(), None, flags))
-    member.java_classpath = releases.classpath(releases.REFERENCE, with_http=True)
+    assert not re.search('UNVERIFIED|REFUSAL', check(build, member.write_config(), None, flags, release))
+    member.java_classpath = releases.classpath(release, with_http=True)
     member.start(java)
     wait_for(lambda: member.role() == FOLLOWER, 'ZooKeeper to follow')
     port, tls = (member.cfg['secureClientPort'], ca.context('server')) if is_on else (member.port, None)

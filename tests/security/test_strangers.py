@@ -177,7 +177,7 @@ def test_the_superuser_gets_what_strangers_are_denied(ours, authority):
 @on_two_hosts
 def test_a_remote_client_of_zookeeper_can_do_what_the_table_says(authority):
     server = sample(JAVA, authority)
-    server.java_classpath = releases.classpath(releases.REFERENCE, with_http=True)
+    server.java_classpath = releases.classpath(releases.PREVIOUS, with_http=True)
     server.start()
     wait_for(lambda: Person(server).http('/commands/ruok').status == 200, 'the AdminServer', ignore=OSError)
     assert_columns(server, {'ZooKeeper': Person(from_other_host(server))})
