@@ -68,10 +68,15 @@ def _rows(name):
     return [line.split(None, 2) for line in lines if line.strip() and not line.startswith('#')]
 
 
+def excluded(*kinds):
+    """The class and the methods of each line of exclusions.txt that has one of KINDS, or of all lines."""
+    return [cases.split('#') for cases, kind, _ in _rows('exclusions.txt') if not kinds or kind in kinds]
+
+
 def classes():
     """The Selections of classes.txt, without the methods of exclusions.txt."""
-    excluded = [row[0].split('#') for row in _rows('exclusions.txt')]
-    return [Selection(group, threads, name, skip='|'.join(skip for owner, skip in excluded if name.endswith('.' + owner)))
+    skips = excluded()
+    return [Selection(group, threads, name, skip='|'.join(skip for owner, skip in skips if name.endswith('.' + owner)))
             for group, threads, name in _rows('classes.txt')]
 
 

@@ -11,18 +11,18 @@ from upstream import classpath, suites
 pytestmark = [pytest.mark.root, pytest.mark.needs('mvn', 'java', 'javac', 'keytool', 'unshare')]
 CLASSES = suites.classes()
 GROUPS = sorted({selection.group for selection in CLASSES})
-# Classes that are quick and have generous timeouts, for the run of CI.
+# Classes that are quick and have generous timeouts, for the run of CI. Curator's start first, because one case waits 20 s.
 SHORT = '''
+    TestCreate TestTransactionsNew TestDistributedAtomicLong TestInterProcessReadWriteLock
     ACLRootTest AsyncOpsTest ChrootTest CreateTest GetAllChildrenNumberTest GetChildren2Test GetEphemeralsTest
     MultiOperationTest PersistentRecursiveWatcherTest PersistentWatcherTest StatTest WatcherFuncTest
     FourLetterWordsQuorumTest QuorumQuotaTest QuorumRequestPipelineTest
-    TestCreate TestTransactionsNew TestDistributedAtomicLong TestInterProcessReadWriteLock
 '''.split()
 
 
 def named(*names):
-    """The Selections of the classes with these simple names."""
-    found = [selection for selection in CLASSES if selection.name.rpartition('.')[2] in names]
+    """The Selections of the classes with these simple names, in this order."""
+    found = [selection for name in names for selection in CLASSES if selection.name.endswith('.' + name)]
     assert len(found) == len(names)
     return found
 
@@ -66,6 +66,21 @@ def test_short_selection(check):
 def test_group(check, group):
     """All classes of a group of classes.txt."""
     check([selection for selection in CLASSES if selection.group == group])
+
+
+@pytest.mark.long
+@pytest.mark.parametrize('name, methods', suites.excluded('harness', 'root', 'data'))
+def test_a_limit_of_the_harness_also_fails_with_zookeeper(paths, name, methods):
+    """Otherwise the exclusion could hide a difference of Paddock."""
+    first, _ = suites.Run(paths, {'SERVER': 'java'}).play([named(name)[0]._replace(only=methods, skip='')])
+    assert {case.outcome for case in first.values()} == {'failed'}
+
+
+@pytest.mark.long
+def test_a_case_passes_with_zookeeper(paths):
+    """A ZooKeeper that cannot start would confirm every limit of the harness."""
+    _, last = suites.Run(paths, {'SERVER': 'java'}).play([named('StatTest')[0]._replace(only='testBasic')])
+    assert [case.verdict for case in last.values()] == ['passed']
 
 
 def test_cases_fail_with_a_broken_server(paths):

@@ -48,6 +48,22 @@ public final class Listener extends ServerCnxnFactory {
         server.await(true);
     }
 
+    /** Restarts the process with one more setting, and waits until its sessions have reconnected. */
+    void restartWith(String key, Object value) throws IOException, InterruptedException {
+        long sessions = connectedSessions();
+        server.stop();
+        Server.addUnlessSet(server.config, key, value);
+        server = new Server(server.config);
+        server.await(true);
+        while (connectedSessions() < sessions) {
+            Thread.sleep(50);  // until the timeout of the case
+        }
+    }
+
+    private long connectedSessions() {
+        return server.ask("cons").lines().filter(line -> line.contains("sid=")).count();
+    }
+
     @Override
     public void shutdown() {
         if (server != null) {

@@ -17,7 +17,9 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.proto.CheckWatchesRequest;
 import org.apache.zookeeper.proto.RequestHeader;
 import org.apache.zookeeper.server.DataTree;
+import org.apache.zookeeper.server.ServerCnxnFactory;
 import org.apache.zookeeper.server.ServerMetrics;
+import org.apache.zookeeper.server.ZooKeeperServer;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 import org.apache.zookeeper.server.quorum.Follower;
 import org.apache.zookeeper.server.quorum.Leader;
@@ -85,8 +87,28 @@ public final class Questions {
     }
 
     public static InetSocketAddress getClientAddress(QuorumPeer peer) {
-        return new InetSocketAddress("127.0.0.1", getClientPort(peer));
+        return address(getClientPort(peer));
     }
+
+    public static int getSecureClientPort(QuorumPeer peer) {
+        return Integer.parseInt(behind(peer).value("conf", "secureClientPort"));
+    }
+
+    public static InetSocketAddress getSecureClientAddress(QuorumPeer peer) {
+        return address(getSecureClientPort(peer));
+    }
+
+    private static InetSocketAddress address(int port) {
+        return port < 0 ? null : new InetSocketAddress("127.0.0.1", port);
+    }
+
+    /** Tests compare these two fields with null, to see which ports are open. */
+    private static ServerCnxnFactory ifOpen(QuorumPeer peer, String port) {
+        return Integer.parseInt(behind(peer).value("conf", port)) < 0 ? null : new Listener();
+    }
+
+    public static ServerCnxnFactory cnxnFactory(QuorumPeer peer) { return ifOpen(peer, "clientPort"); }
+    public static ServerCnxnFactory secureCnxnFactory(QuorumPeer peer) { return ifOpen(peer, "secureClientPort"); }
 
     public static int getMinSessionTimeout(QuorumPeer peer) {
         return Integer.parseInt(behind(peer).value("conf", "minSessionTimeout"));
@@ -201,6 +223,14 @@ public final class Questions {
     @Of("org.apache.zookeeper.server.SyncRequestProcessor")
     public static void setSnapCount(int count) {
         System.setProperty("zookeeper.snapCount", Integer.toString(count));
+    }
+
+    public static void setMultiReadMaxOps(ZooKeeperServer model, int count) throws Exception {
+        ((Listener) model.getServerCnxnFactory()).restartWith("multiRead.maxOps", count);
+    }
+
+    public static void setMultiReadMaxResponseBytes(ZooKeeperServer model, long bytes) throws Exception {
+        ((Listener) model.getServerCnxnFactory()).restartWith("multiRead.maxResponseBytes", bytes);
     }
 
     /** Asks with a checkWatches request on the session itself. */
