@@ -66,7 +66,7 @@ class Deployment:
             self.write_properties('conf/' + file, settings)
         run('javac', *('-J' + option for option in JAVA_FOR_SHORT_RUNS), '-proc:none', '--release', 17, '-d', self.home / 'conf',
             HERE / 'Driver.java', *(HERE / name).glob('*.java'), env=self.environment, seconds=COMPILER_SECONDS)
-        self.ensemble = None
+        self.ensemble = self.login = None
         if ours is None:
             return
         network.enter_new()
@@ -150,7 +150,7 @@ class Deployment:
     @contextlib.contextmanager
     def client(self):
         """A short session, so that `connections` counts only those of the application."""
-        with Client(self._reachable) as client:
+        with Client(self._reachable, login=self.login) as client:
             yield client.sync()
             client.end_session()
 
