@@ -76,6 +76,24 @@ static bool take_response(compare_t *compare, size_t i, int32_t code, zk_str_t b
     return code == ZK_CODE_OK;
 }
 
+static void take_stat(zk_subtree_item_t *item, const zk_stat_t *stat)
+{
+    item->is_ephemeral_now = stat->ephemeral_owner != 0;
+    item->version = stat->version;
+    item->mzxid = stat->mzxid;
+    item->counter = zk_stat_next_sequence(stat);
+}
+
+static void on_exists(void *baton, size_t i, int32_t code, zk_str_t body)
+{
+    compare_t *compare = baton;
+    zk_exists_response_t answer;
+
+    compare->put->items[i].is_missing = code == ZK_CODE_NO_NODE;
+    if (take_response(compare, i, code, body, &zk_record_exists_response, &answer))
+        take_stat(&compare->put->items[i], &answer.stat);
+}
+
 static void on_data(void *baton, size_t i, int32_t code, zk_str_t body)
 {
     compare_t *compare = baton;
@@ -85,11 +103,8 @@ static void on_data(void *baton, size_t i, int32_t code, zk_str_t body)
     item->is_missing = code == ZK_CODE_NO_NODE;
     if (!take_response(compare, i, code, body, &zk_record_get_data_response, &answer))
         return;
-    item->has_other_data = !item->is_above && !zk_str_equal(answer.data, zk_znode_data(item->znode));
-    item->is_ephemeral_now = answer.stat.ephemeral_owner != 0;
-    item->version = answer.stat.version;
-    item->mzxid = answer.stat.mzxid;
-    item->counter = zk_stat_next_sequence(&answer.stat);
+    item->has_other_data = !zk_str_equal(answer.data, zk_znode_data(item->znode));
+    take_stat(item, &answer.stat);
 }
 
 static void on_acl(void *baton, size_t i, int32_t code, zk_str_t body)
@@ -116,9 +131,13 @@ static void ask_all(compare_t *compare)
         const zk_get_data_request_t data = {path, false};
         const zk_get_acl_request_t acl = {path};
 
+        if (put->items[i].is_above) { /* a subtree rule may deny anything else there */
+            zk_pipeline_send(&pipeline, ZK_OP_EXISTS, &zk_record_exists_request, &(zk_exists_request_t){path, false},
+                             on_exists, i);
+            continue;
+        }
         zk_pipeline_send(&pipeline, ZK_OP_GET_DATA, &zk_record_get_data_request, &data, on_data, i);
-        if (!put->items[i].is_above)
-            zk_pipeline_send(&pipeline, ZK_OP_GET_ACL, &zk_record_get_acl_request, &acl, on_acl, i);
+        zk_pipeline_send(&pipeline, ZK_OP_GET_ACL, &zk_record_get_acl_request, &acl, on_acl, i);
     }
     zk_pipeline_finish(&pipeline);
 }

@@ -217,7 +217,8 @@ int zk_cli_feed_finish(zk_cli_feed_t *feed, int32_t code)
         return zk_cli_complain(feed->shell,
                                "this server cannot tell past changes: it runs ZooKeeper");
     if (code == ZK_CODE_NO_AUTH)
-        return zk_cli_deny(feed->shell, " With feed.enabled=true, a server shows past changes to all clients.");
+        return zk_cli_deny(feed->shell, " With feed.enabled=true, a server shows past changes to all clients, unless "
+                                        "a subtree rule denies reading the path or a part of it.");
     if (code == ZK_CLIENT_FEED_GONE || code == ZK_CLIENT_FEED_AHEAD)
         return ZK_CLI_FAILED;
     return zk_cli_finish(feed->shell, code == NO_SERVER ? ZK_CODE_CONNECTION_LOSS : code, feed->path);
