@@ -401,5 +401,9 @@ def test_a_server_without_the_subtree_rules_does_not_join(home, one, two):
     one.write(f'enforce.subtreeRules={rules}\n')
     one.join('--first')
     assert 'Copy the file of the rules' in two.join(one.address, code=1).stderr and not two.config.exists()
-    two.write(f'enforce.subtreeRules={rules}\n')
+    copy = rules.with_name('copy')
+    copy.write_text('try / none')
+    two.write(f'enforce.subtreeRules={copy}\n')
+    assert 'Copy the file of the rules' in two.join(one.address, code=1).stderr
+    copy.write_text('/ none')
     two.join(one.address)

@@ -258,7 +258,8 @@ static bool run_steps(zk_join_t *join)
     is_known = !join->goes_on && find_membership(join);
     if (!is_known && !prepare(join))
         return false;
-    zk_join_compare_settings(join);
+    if (!zk_join_compare_settings(join))
+        return false;
     if (!zk_join_start(join) || !catch_up(join) || !make_follower(join) || !enter_list(join))
         return false;
     if (!zk_join_await(join, ZK_JOIN_ROLE_MS_MAX))

@@ -84,8 +84,9 @@ const char *zk_join_read_settings(const zk_join_t *join);
 /* False, after an error, if the ensemble has subtree rules and this server has none. */
 bool zk_join_check_subtree_rules(const zk_join_t *join);
 
-/* Warn of each setting that must match on all members, and that this server's files have differently. */
-void zk_join_compare_settings(const zk_join_t *join);
+/* Warn of each setting that must match on all members, and that this server's files have differently.  False,
+ * after an error, if the subtree rules differ. */
+bool zk_join_compare_settings(const zk_join_t *join);
 
 /* ---- join_admission.c ---- */
 
