@@ -127,24 +127,27 @@ static bool take_suffix(zk_str_t *text, const char *suffix)
     return has_suffix;
 }
 
-/* A write below QUOTA_ROOT needs the permission a on the znode that it stands for.  A quota limits all below that. */
+/* A request below QUOTA_ROOT also needs the rule of the znode that it stands for: r to read, and a to write.  A quota
+ * limits and counts all below that. */
 static const zk_subtree_line_t *find_denying_quota(subtree_judgement_t *judgement, const zk_subtree_request_t *request)
 {
     zk_str_t path = zk_str_n(request->path.data + strlen(QUOTA_ROOT), zk_str_size(request->path) - strlen(QUOTA_ROOT));
     bool is_quota = take_suffix(&path, "/zookeeper_limits") || take_suffix(&path, "/zookeeper_stats");
 
+    if ((request->perm & ZK_PERM_READ) != 0)
+        return is_quota ? find_denying(judgement, path, request->perm, ZK_SUBTREE_ZNODE) : nullptr;
     return find_denying(judgement, path, ZK_PERM_ADMIN, is_quota ? ZK_SUBTREE_ALL : request->scope);
 }
 
 static const zk_subtree_line_t *judge(subtree_judgement_t *judgement, const zk_subtree_request_t *request)
 {
     const zk_subtree_line_t *rule = find_denying(judgement, request->path, request->perm, request->scope);
+    bool tracks_server_list = rule != nullptr && (request->perm & ZK_PERM_READ) != 0 &&
+                              zk_str_equal_c(request->path, "/zookeeper/config");
 
-    if ((request->perm & ZK_PERM_READ) != 0) /* every client may track the server list */
-        return rule != nullptr && zk_str_equal_c(request->path, "/zookeeper/config") ? nullptr : rule;
     if (rule == nullptr && zk_str_starts_with(request->path, QUOTA_ROOT "/"))
         return find_denying_quota(judgement, request);
-    return rule;
+    return tracks_server_list ? nullptr : rule;
 }
 
 zk_subtree_verdict_t zk_subtree_rules_judge(const zk_subtree_rules_t *rules, const zk_auth_config_t *config,

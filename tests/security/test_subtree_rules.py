@@ -170,6 +170,15 @@ def test_a_quota_belongs_to_its_subtree(shared):
     for path in ('/zookeeper/quota/kafka', '/zookeeper/quota/kafka/zookeeper_limits'):
         assert eve.error(w.CREATE, w.create(path, b'count=1,bytes=-1')) == w.NO_AUTH
         kafka.create(path, b'count=9,bytes=-1')
+    assert [client.error(w.GET_DATA, w.path_watch(path)) for client in (kafka, eve)] == [w.OK, w.NO_AUTH]
+
+
+def test_clickhouse_finds_no_announcement_under_a_closed_root(ours):
+    server = with_rules(Server(ours), '/ none')
+    del server.cfg['keeper.extensions']
+    eve = log_in(server.start(), 'eve')
+    for name in 'feature_flags', 'api_version', 'availability_zone', 'other':
+        assert eve.error(w.GET_DATA, w.path_watch('/keeper/' + name)) == (w.NO_AUTH if name == 'other' else w.NO_NODE)
 
 
 def test_the_server_still_deletes_the_ephemerals_of_a_denied_session(shared):
@@ -211,7 +220,11 @@ def test_a_corrected_rule_closes_only_the_connections_that_lost_an_event(shared)
     assert events(deprived) == []
     assert 'applied changes: none' in reload(shared, '# the same\n/kafka  cdrwa digest:kafka')
     assert events(deprived) == []
+    reload(shared, '/kafka cdrwa digest:kafka\n/still-wrong r digest:monitor')
+    assert events(deprived) == []
     reload(shared, KAFKA)
+    event = w.decode_event(deprived.frame())  # a reconnect would not replay it, because the client's zxid is newer
+    assert (event.type, event.path) == (CHANGED, '/kafka/a')
     assert_closed(deprived)
     assert deprived.renewed(shared).authenticate(b'monitor:secret').get('/kafka/a') == b'new'
     kafka.set('/kafka', b'')

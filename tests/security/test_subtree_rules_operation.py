@@ -48,7 +48,8 @@ def test_an_invalid_file_prevents_the_start(ours, text, message):
     assert server.start_refused()[0] == INVALID
 
 
-@pytest.mark.parametrize('line', ['enforce.subtreeRules=', 'enforce.subtreerules=rules', 'subtreeRules=rules', 'enforce.subtree.rule=rules'])
+@pytest.mark.parametrize('line', ['enforce.subtreeRules=', 'enforce.subtreerules=rules', 'subtreeRules=rules', 'enforce.subtree.rule=rules',
+                                  'enforce.subtree=rules', 'enforce.rules=rules'])
 def test_a_misspelled_or_empty_setting_prevents_the_start(ours, line):
     server = Server(ours)
     server.lines = line
@@ -140,8 +141,8 @@ def test_check_and_health_warn_of_an_identity_that_nobody_can_have(ours, identit
         assert re.search('line 2 of .* matches nobody: .*' + reason, output)
 
 
-@pytest.mark.parametrize('rules, reason', [('/ none', 'it has other rules'), (None, 'it has no enforce.subtreeRules'),
-                                           (None, 'it runs ZooKeeper')])
+@pytest.mark.parametrize('rules, reason', [('/ none', 'has other rules'), (None, 'has no enforce.subtreeRules'),
+                                           (None, 'runs ZooKeeper')])
 def test_health_names_a_member_that_does_not_enforce_the_same_rules(ours, java, rules, reason):
     ensemble = steps.patient([ours, ours, java if 'ZooKeeper' in reason else ours])
     ensemble[3].java_classpath = releases.classpath(releases.REFERENCE)
@@ -150,7 +151,7 @@ def test_health_names_a_member_that_does_not_enforce_the_same_rules(ours, java, 
         if text:
             with_rules(member, text)
     ensemble.start(leader=2)
-    assert re.findall(r'server (\d) does not enforce the subtree rules of server 1: (.*)', health(ensemble[1])) == [('3', reason)]
+    assert re.findall(r'servers 1 and (\d) do not enforce the same subtree rules: the latter (.*)', health(ensemble[1])) == [('3', reason)]
     ask(ensemble[1], 'ok-to-stop', code=0)
 
 
@@ -158,3 +159,34 @@ def test_the_rollback_check_reports_the_loss_of_the_rules(build):
     server = start(build.server, KAFKA)
     server.stop()
     assert 'LOSS: it ignores enforce.subtreeRules' in run(build.tool, 'check', '--for', 'java', server.config_path, code=WARNING).stdout
+
+
+# ---- the tools under a closed root
+
+@pytest.fixture
+def closed(ours):
+    server = start(ours, '/ none\n/apps/kafka cdrwa digest:kafka\n/apps/solr cdrwa digest:eve')
+    Client(server).authenticate().create('/apps')
+    kafka = log_in(server, 'kafka')
+    kafka.create('/apps/kafka')
+    kafka.create('/apps/kafka/a', b'value')
+    return server
+
+
+def test_a_denied_target_is_not_taken_for_an_existing_one(build, closed, folder):
+    def zkcli(*words, code=0):
+        return run(build.cli, '-q', '-server', closed.address, '--auth', '-', *words, input='kafka:secret\n', code=code)
+
+    file = folder + '/export.jsonl'
+    zkcli('export', '/apps/kafka/a', file)
+    for words in ('import', '-s', file), ('import', file), ('cp', '/apps/kafka/a'), ('mv', '/apps/kafka/a'):
+        assert 'Insufficient permission' in zkcli(*words, '/apps/solr/a', code=14).stderr
+    zkcli('import', '-s', file, '/apps/kafka/b')
+    assert log_in(closed, 'kafka').get('/apps/kafka/b') == b'value'
+
+
+def test_the_owner_of_a_subtree_restores_it(build, closed):
+    kafka = log_in(closed, 'kafka')
+    kafka.delete('/apps/kafka/a')
+    run(build.tool, 'undelete', '--yes', '--auth', '-', '/apps/kafka/a', closed.config_path, input='kafka:secret\n')
+    assert kafka.get('/apps/kafka/a') == b'value'

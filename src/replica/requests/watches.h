@@ -32,4 +32,8 @@ void zk_replica_watch_fetch(void *baton, const zk_str_t *paths, size_t count);
 void zk_replica_watch_changed(void *baton, int event_type, zk_str_t path, const zk_acl_list_t *acl,
                               int64_t zxid);
 
+/* Tell CLIENT at once about a change that it has missed, or add the event to LATER if that is not NULL. */
+void zk_replica_watch_replay(zk_replica_t *replica, zk_replica_client_t *client, int event_type, zk_str_t path,
+                             zk_buffer_t *later);
+
 #endif

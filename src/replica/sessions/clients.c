@@ -15,6 +15,7 @@
 #include "replica/requests/inbox.h"
 #include "replica/requests/long_reads.h"
 #include "replica/requests/reply_order.h"
+#include "replica/requests/subtrees.h"
 #include "replica/sessions/handshake.h"
 #include "replica/sessions/hold.h"
 #include "replica/sessions/lease.h"
@@ -190,6 +191,7 @@ void zk_replica_client_gone(zk_replica_t *replica, uint64_t handle)
         return;
     zk_throttle_queue_client_gone(replica, client);
     zk_long_reads_drop(replica, client);
+    zk_subtrees_forget(replica, client);
     let_go(replica, client);
     replica->clients->slots[zk_replica_client_slot(client)] = NULL;
     free_client(client);
