@@ -8,11 +8,12 @@
 zk_cmake_prefix=${XDG_CACHE_HOME:-${HOME:-/tmp}/.cache}/paddock/cmake
 zk_clang_min=19
 
-# CMakeLists.txt demands the same versions.
+# src/cmake/compiler.cmake demands the same versions.
 zk_compiles_c23() { # COMPILER
     # shellcheck disable=SC2086 # the compiler may have arguments
+    [ -f "$1" ] || set -- $1
     printf '%s\n' "#if __apple_build_version__ ? __clang_major__ < 17 : __clang__ ? __clang_major__ < $zk_clang_min : __GNUC__ < 16" \
-        '#error' '#endif' | $1 -E -x c - >/dev/null 2>&1
+        '#error' '#endif' | "$@" -E -x c - >/dev/null 2>&1
 }
 
 zk_has_compiler() { zk_compiles_c23 "${CC:-cc}"; }
@@ -30,13 +31,43 @@ zk_select_toolchain() {
         done
         zk_version=$((zk_version - 1))
     done
+    if [ -z "${CC:-}" ] && ! zk_has_compiler && command -v brew >/dev/null; then # Homebrew keeps its LLVM out of the PATH
+        zk_compiler=$(brew --prefix)/opt/llvm/bin/clang
+        ! zk_compiles_c23 "$zk_compiler" || export CC="$zk_compiler"
+    fi
     zk_has_cmake || [ ! -x "$zk_cmake_prefix/cmake/data/bin/cmake" ] || export PATH="$zk_cmake_prefix/cmake/data/bin:$PATH"
 }
 
-# CMake keeps the compiler of the first configuration, so forget one that is too old.
+# Prints a variable of the compiler that CMake recorded last.
+zk_recorded() { # BUILD_DIRECTORY SUFFIX
+    # shellcheck disable=SC2012 # only ls sorts by time in POSIX
+    zk_record=$(ls -t "$1"/CMakeFiles/*/CMakeCCompiler.cmake 2>/dev/null | sed -n 1p) || true
+    [ -z "$zk_record" ] || sed -n "s/^set(CMAKE_C_COMPILER$2 \"\(.*\)\")\$/\1/p" "$zk_record"
+}
+
+zk_discard_cache() { # BUILD_DIRECTORY REASON
+    echo "Discarding the CMake cache of $1, because $2." >&2
+    rm -rf "$1/CMakeFiles"
+    [ -f "$1/CMakeCache.txt" ] || return 0
+    mv -f "$1/CMakeCache.txt" "$1/CMakeCache.txt.old"
+    echo "Pass your earlier options again, such as -DCMAKE_INSTALL_PREFIX. Their values are in $1/CMakeCache.txt.old" >&2
+}
+
+# CMake keeps the path and the version of the first compiler, even after an upgrade, so neither may be too old.
 zk_forget_old_compiler() { # BUILD_DIRECTORY
-    zk_compiler=$(sed -n 's/^set(CMAKE_C_COMPILER "\(.*\)")$/\1/p' "$1"/CMakeFiles/*/CMakeCCompiler.cmake 2>/dev/null | tail -n 1)
-    [ -z "$zk_compiler" ] || zk_compiles_c23 "$zk_compiler" || rm -rf "$1/CMakeCache.txt" "$1/CMakeFiles"
+    zk_compiler=$(zk_recorded "$1" '')$(zk_recorded "$1" _ARG1 | sed 's/^[^ ]/ &/')
+    [ -n "$zk_compiler" ] || return 0
+    zk_version=$(zk_recorded "$1" _VERSION)
+    case $(zk_recorded "$1" _ID) in GNU) zk_min=16 ;; Clang) zk_min=$zk_clang_min ;; AppleClang) zk_min=17 ;; *) zk_min='' ;; esac
+    if [ -n "$zk_min" ] && [ "${zk_version%%.*}" -lt "$zk_min" ] || ! zk_compiles_c23 "$zk_compiler"; then
+        zk_discard_cache "$1" "its compiler ($zk_compiler $zk_version) is too old or missing"
+    fi
+}
+
+# Prints the packages that zk_install_toolchain would install, so that a user without root can ask for all packages at once.
+zk_missing_toolchain() { # CLANG_PACKAGE PIP_PACKAGES
+    [ -n "${CC:-}" ] || zk_has_compiler || printf %s "${1:+ $1}"
+    zk_has_cmake || python3 -m pip --version >/dev/null 2>&1 || printf ' %s' "$2"
 }
 
 # Installs what the system lacks, beside its own tools, and selects it.  Each argument is a command that installs with the system's
@@ -48,7 +79,10 @@ zk_install_toolchain() { # INSTALL_CLANG INSTALL_PIP
         zk_select_toolchain
     fi
     if ! zk_has_compiler; then
-        echo "$0: ${CC:-cc} does not compile C23: install GCC 16 or Clang $zk_clang_min or later, and name it in the variable CC" >&2
+        zk_problem="does not compile C23" zk_compiler=${CC:-cc}
+        [ -f "$zk_compiler" ] || command -v "${zk_compiler%% *}" >/dev/null || zk_problem="was not found"
+        echo "$0: $zk_compiler $zk_problem: install GCC 16 or Clang $zk_clang_min or later, and name it in the variable" \
+            "CC${CC:+; or name no compiler (unset CC), and this script selects one}" >&2
         return 1
     fi
     if ! zk_has_cmake && { python3 -m pip --version >/dev/null 2>&1 || $2; }; then

@@ -1,6 +1,7 @@
 /* msys2.c -- stands in for each program that the installation of MSYS2 runs, chosen by the name of the binary.
  *
  * It prints its name and arguments in brackets.  If they contain the variable INTERRUPT, it stops halfway.
+ * The packages are too old while the directory "old" exists; an upgrade removes it, unless OLD_MIRROR is set.
  * The genuine archive is this binary, E:\stand-in.exe, and HASH is its supposed hash.
  */
 #include <io.h>
@@ -101,10 +102,14 @@ int main(int argc, char **argv)
         code = 1;
     } else if (strstr(line, "[pacman -Q")) {
         code = access("packages", 0) != 0;
+    } else if (strstr(line, "[pacman -T")) {
+        code = strstr(line, "-gcc>=16 ") && strstr(line, "-cmake>=4.4]") && access("old", 0) == 0 ? 127 : 0;
     } else if (strstr(line, "[bash -l") && mkdir("etc/pacman.d/gnupg") == 0 && !is_interrupted) {
         mkdir("etc/pacman.d/gnupg/keys");
     } else if (strstr(line, "--needed") && !is_interrupted) {
         mkdir("packages");
+        if (getenv("OLD_MIRROR") == NULL)
+            rmdir("old");
     }
     return is_interrupted ? (int)STATUS_CONTROL_C_EXIT : code;
 }

@@ -52,10 +52,20 @@ def test_the_first_build_continues_after_an_interruption_at_each_stage(source, f
         assert programs(output) == expected and 'Run the command again' in output, output
     assert '--needed' in install(source)
     assert Path(folder, 'msys64/etc/pacman.d/gnupg/keys').exists()
-    assert programs(install(source)) == 'cmake cmake cmake'
+    assert programs(install(source)) == 'cmake cmake cmake cmake'
     Path(folder, 'msys64/var/lib/pacman').mkdir(parents=True)
     Path(folder, 'msys64/var/lib/pacman/db.lck').touch()
     assert '--needed' in install(source)
+
+
+def test_an_old_compiler_or_cmake_is_upgraded(source, folder):
+    install(source)
+    Path(folder, 'msys64/old').mkdir()
+    output = install(source, 1, OLD_MIRROR='1')
+    assert 'needs GCC 16 and CMake 4.4' in output and '[cmake' not in output
+    output = install(source)
+    assert output.index('-Syu') < output.index('forget-compiler.cmake') < output.index('-B build')
+    assert '-Syu' not in install(source)
 
 
 def test_a_scanner_may_keep_the_download_and_the_directory_open(source, folder):

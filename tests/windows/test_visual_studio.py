@@ -40,6 +40,7 @@ def test_build_uses_the_tools_of_visual_studio_or_names_what_is_missing(build, w
     install('Studio (18)/Common7/IDE/CommonExtensions/Microsoft/CMake/CMake/bin/cmake.exe')
     assert 'vcpkg was not found' in output(1)
     install('Studio (18)/VC/vcpkg/scripts/buildsystems/vcpkg.cmake')
-    assert r'cmake --preset with C:\Studio (18)\VC\vcpkg' in output(0)
+    said = output(0)
+    assert said.index('cmake -DTOOLSET=ClangCL') < said.index(r'cmake --preset with C:\Studio (18)\VC\vcpkg')
     install('own/scripts/buildsystems/vcpkg.cmake')
     assert r'cmake --preset with C:\own' in output(0, VCPKG_ROOT=r'C:\own')

@@ -1,0 +1,10 @@
+# compiler.cmake -- sets ZK_COMPILER_IS_TOO_OLD if the C compiler lacks C23.  unix/toolchain.sh demands the same versions.
+set(ZK_COMPILER_IS_TOO_OLD FALSE)
+
+# CMake takes the drafts of C23 in older compilers for the standard.
+if(CMAKE_C_COMPILER_ID STREQUAL "MSVC"
+    OR (CMAKE_C_COMPILER_ID STREQUAL "GNU" AND CMAKE_C_COMPILER_VERSION VERSION_LESS 16)
+    OR (CMAKE_C_COMPILER_ID STREQUAL "Clang" AND CMAKE_C_COMPILER_VERSION VERSION_LESS 19)
+    OR (CMAKE_C_COMPILER_ID STREQUAL "AppleClang" AND CMAKE_C_COMPILER_VERSION VERSION_LESS 17))
+  set(ZK_COMPILER_IS_TOO_OLD TRUE)
+endif()
