@@ -39,6 +39,7 @@ static void end(word_question_t *question, apr_status_t rv, const char *what)
         zk_note(&ask->why, APR_SUCCESS, "%s", failure);
     else if (!question->stream.is_open && question->dialer != NULL)
         ask->why = question->dialer->rejection;
+    ask->is_rejected = ask->why.text[0] != '\0';
     if (question->dialer != NULL)
         zk_dialer_abandon(question->dialer);
     zk_stream_close(&question->stream);
@@ -177,7 +178,7 @@ void zk_ask_servers(zk_ask_t *asks, int count, const char *word, int64_t timeout
         questions[i].bytes = apr_palloc(pool, ZK_ASK_ANSWER_BYTES_MAX + 1);
         questions[i].lookup = zk_lookup_start(resolver, zk_lookup_ask_system, &name, 1);
         asks[i].answer = NULL;
-        asks[i].is_there = false;
+        asks[i].is_there = asks[i].is_rejected = false;
         asks[i].why.text[0] = '\0';
     }
     while (advance_all(questions, count, word, pool) > 0) {

@@ -33,6 +33,7 @@ typedef struct zk_health_member {
     bool accepts_probes;              /* its release is known to support them */
     /* Without a mode. */
     bool has_other_id; /* the server at its address has another id, which WHY names */
+    bool has_tls_error; /* its secure client port is open, but TLS failed */
     bool is_down;    /* it is known not to serve */
     const char *why; /* a phrase such as "runs, and does not serve" */
     /* With a mode. */

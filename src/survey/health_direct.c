@@ -165,6 +165,18 @@ static const responder_t *identify(const zk_ask_t *asks, int count, const zk_hea
     return responders;
 }
 
+/* ITEM has not responded to ASK.  A TLS error does not show whether it serves, so the leader's view then applies. */
+static void record_failure(const zk_health_t *health, zk_health_member_t *item, const zk_ask_t *ask)
+{
+    if (item->is_running || item->has_other_id || item->has_tls_error) /* on its other port */
+        return;
+    item->has_tls_error = ask->is_rejected;
+    item->is_down = ask->is_rejected ? item->code == ZK_SURVEY_NOT_CONNECTED || item->code == ZK_SURVEY_SILENT
+                                     : !is_connected(item);
+    item->why = apr_pstrcat(health->pool, ask->is_rejected ? "cannot be asked: " : "unreachable: ", ask->why.text,
+                            nullptr);
+}
+
 /* Query the members for which IS_DONE is false, and set it for those that respond. */
 static void query_ports(zk_health_t *health, const zk_health_access_t *access, bool is_secure, bool *is_done)
 {
@@ -189,10 +201,8 @@ static void query_ports(zk_health_t *health, const zk_health_access_t *access, b
     for (int i = 0; i < count; i++) {
         zk_health_member_t *item = &health->members[places[i]];
 
-        if (asks[i].answer == NULL && !item->is_running && !item->has_other_id) { /* on its other port */
-            item->is_down = !is_connected(item);
-            item->why = apr_pstrcat(health->pool, "unreachable: ", asks[i].why.text, NULL);
-        }
+        if (asks[i].answer == NULL)
+            record_failure(health, item, &asks[i]);
         if (asks[i].answer == NULL || !check_responder(health, item, &asks[i], responders[i].id,
                                                        is_port_guessed(health, item, access, is_secure)))
             continue;
@@ -217,6 +227,7 @@ void zk_health_query_direct(zk_health_t *health, const zk_health_access_t *acces
             (void)locate(health, item, access, !access->prefers_tls);
         if (access->announced != NULL && health->list != NULL)
             item->secure_port = zk_client_ports_find(access->announced, health->list, item->member, true);
+        item->has_tls_error = false;
         is_done[i] = item->code == ZK_CODE_OK;
         if (!is_done[i] && !item->is_down)
             item->why = item->port > 0 ? "cannot be asked without TLS: it has only a secure port"

@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import time
 from pathlib import Path
 
@@ -9,7 +10,7 @@ import pytest
 
 from ensemble import steps
 from ensemble.breakable import Breakable, ask
-from harness import certificates, cleanup, jaas, web, wire as w
+from harness import certificates, cleanup, jaas, releases, web, wire as w
 from harness.client import Client
 from harness.data_files import snapshots, write_until
 from harness.ensemble import Ensemble
@@ -182,3 +183,27 @@ def test_under_a_java_leader_followers_are_queried_on_their_secure_ports(ours, j
     assert 'a quorum remains: 2, 3' in ask(one, 'ok-to-stop', '--wait', PATIENCE, code=0).stdout
     two.kill()
     assert 'server 2 is not serving' in ask(one, 'ok-to-stop', code=1).stdout
+
+
+@pytest.mark.apart('the test chooses the certificates')
+def test_a_member_that_rejects_our_certificate_is_unknown_and_not_down(ours, java, folder):
+    ca = certificates.Authority(str(folder))
+    ca.issue('server', '/CN=server', certificates.HERE, usage='serverAuth')
+    ensemble = Ensemble([ours, ours, java], cfg={
+        **steps.PATIENT, **ca.settings(), **ca.settings(prefix='ssl.quorum.'), 'sslQuorum': 'true',
+        'ssl.quorum.client.keyStore.location': ca.issue('client', '/CN=client', certificates.HERE, usage='clientAuth')})
+    one, two, _ = ensemble
+    lines = {f'server.{member.sid}': f'{member.server_line()};;{member.host}:{free_port()}' for member in ensemble}
+    for member in ensemble:
+        member.cfg.update(lines)
+        member.java_classpath = releases.classpath(releases.REFERENCE)
+    ensemble.start(leader=3)
+    report = health(one)
+    assert 'refuses our certificate' in report['members'][2]['reason']
+    assert 'unknown: the state of server 3' in problems(one)
+    assert not re.search('is not serving|voters serve|network between', json.dumps(report))
+    two.kill()
+    assert re.search('server 2 .* is not serving', problems(one))
+    two.start(java)
+    assert 'unknown: the state of server 2' in problems(one) and 'critical' not in problems(one)
+    assert 'server 2 cannot be asked' in ask(one, 'ok-to-stop', code=3).stdout
