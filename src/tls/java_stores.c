@@ -297,3 +297,34 @@ const char *zk_tls_check_java_store(const zk_tls_store_t *store, const char *nam
     ERR_clear_error();
     return reason != NULL ? apr_psprintf(pool, "%s.location '%s': %s", name, store->path, reason) : NULL;
 }
+
+static bool has_ip_address(const X509 *certificate)
+{
+    GENERAL_NAMES *names = X509_get_ext_d2i(certificate, NID_subject_alt_name, nullptr, nullptr);
+    bool is_found = false;
+
+    for (int i = 0; i < sk_GENERAL_NAME_num(names); i++)
+        is_found |= sk_GENERAL_NAME_value(names, i)->type == GEN_IPADD;
+    GENERAL_NAMES_free(names);
+    return is_found;
+}
+
+bool zk_tls_store_has_ip_address(const zk_tls_store_t *store, const char *name, apr_pool_t *pool)
+{
+    zk_tls_source_t source = {.store = store, .name = name, .wants_keys = true};
+    zk_tls_content_t content = {};
+    zk_note_t ignored = {""};
+    bool is_found = false;
+
+    zk_openssl_start();
+    if (zk_tls_source_read(&content, &source, pool, &ignored) == APR_SUCCESS && content.keys_count > 0) {
+        for (int i = 0; i < sk_X509_num(content.certificates); i++) {
+            const X509 *one = sk_X509_value(content.certificates, i);
+
+            is_found |= X509_check_private_key(one, content.keys[0]) == 1 && has_ip_address(one);
+        }
+    }
+    zk_tls_content_free(&content);
+    ERR_clear_error();
+    return is_found;
+}

@@ -11,4 +11,7 @@
 const char *zk_tls_check_java_store(const zk_tls_store_t *store, const char *name, bool is_key_store, int release,
                                     apr_pool_t *pool);
 
+/* True if the key store STORE can be read, and the certificate of its key lists an IP address.  NAME is as above. */
+bool zk_tls_store_has_ip_address(const zk_tls_store_t *store, const char *name, apr_pool_t *pool);
+
 #endif

@@ -5,6 +5,7 @@ setting with a list of values takes the next one. ZooKeeper must then join Paddo
 
 import contextlib
 import re
+from http.client import HTTPSConnection
 from pathlib import Path
 
 import pytest
@@ -15,7 +16,7 @@ from harness.ensemble import Ensemble
 from harness.network import free_port
 from harness.processes import environment, run
 from harness.server import FOLLOWER, Server
-from harness.waiting import wait_for
+from harness.waiting import PATIENCE, wait_for
 
 pytestmark = pytest.mark.apart('the test chooses all settings')
 
@@ -35,7 +36,11 @@ EXAMPLES = {
     'SASLAuthenticationProvider.superPassword': 'secret', 'letAnySaslUserDoX': 'all', 'security.auth_to_local': 'DEFAULT',
     'requireClientAuthScheme': 'sasl', 'root.logger': 'INFO,CONSOLE', 'log.threshold': 'INFO', 'console.threshold': 'INFO',
     'nio.numSelectorThreads': 1, 'nio.numWorkerThreads': 2, 'commitProcessor.numWorkerThreads': 2, 'watcherCleanThreadsNum': 2,
+    'metricsProvider.httpVersion': 11,
     'group.1': '1:2:3', 'weight.1': 1, **{'authProvider.%d' % number: name for number, name in enumerate(PROVIDERS)}}
+KEY_STORES = [prefix + 'keyStore.' for prefix in ('ssl.', 'ssl.quorum.', 'ssl.client.', 'ssl.quorum.client.', 'metricsProvider.ssl.')]
+TRUST_STORES = [prefix + 'trustStore.' for prefix in ('ssl.', 'ssl.quorum.', 'ssl.server.', 'ssl.quorum.server.', 'metricsProvider.ssl.')]
+PROMETHEUS = 'org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider'
 ELSEWHERE = ('dynamicConfigFile', 'oraclePath')  # they exclude the server list of the rounds
 
 
@@ -57,8 +62,9 @@ def store_settings(ca, kind):
              ((ca.write_jks if kind == 'JKS' else ca.write_pkcs12)('server'), ca.write_trust(kind)))
     password = '' if kind == 'PEM' else certificates.PASSWORD
     Path(ca.path('password')).write_text(password)
-    return {prefix + store + key: value for prefix in ('ssl.', 'ssl.quorum.') for store, path in zip(('keyStore.', 'trustStore.'), paths)
-            for key, value in (('location', path), ('password', password), ('passwordPath', ca.path('password')))}
+    return {store + key: value for stores, path in zip((KEY_STORES, TRUST_STORES), paths) for store in stores
+            for key, value in (('location', path), ('password', password), ('passwordPath', ca.path('password')))
+            if key != 'passwordPath' or not store.startswith('metrics')}
 
 
 @pytest.mark.root
@@ -77,7 +83,8 @@ def test_zookeeper_serves_with_every_verified_setting(build, java, folder, own_n
         Path(member.home, 'krb5.conf').touch()
         member.props['java.security.krb5.conf'] = member.home + '/krb5.conf'
         member.props.update({'java.net.preferIPv4Stack': str(is_on).lower(), 'java.net.preferIPv6Addresses': str(not is_on).lower()})
-        member.cfg.update({key: free_port() for key in ('admin.serverPort', 'metricsProvider.httpPort', 'observerMasterPort')},
+        member.cfg.update({key: free_port() for key in ('admin.serverPort', 'metricsProvider.httpPort', 'metricsProvider.httpsPort',
+                                                        'observerMasterPort')},
                           secureClientPort=free_port() if is_on else None, dataLogDir=member.home + '/logs', peerType='participant')
         member.cfg['secureClientPortAddress'] = member.host if is_on else None
         member.cfg['fips-mode'] = str(not is_on).lower()  # it disables DIGEST-MD5
@@ -117,6 +124,48 @@ def test_zookeeper_serves_with_a_dynamic_file_and_an_oracle(build, java, folder)
     check(build, ensemble[1].config_path, 0)
 
 
+@pytest.mark.parametrize('kind', ['PEM', *(pytest.param(kind, marks=pytest.mark.long) for kind in ('PKCS12', 'JKS'))])
+def test_zookeeper_serves_metrics_over_https(build, java, folder, kind):
+    ca, port = certificates.Authority(folder), free_port()
+    ca.issue('server', '/CN=zk', certificates.HERE)
+    settings = {**store_settings(ca, kind), **{key: values[0] for key, values in CHOICES.items() if 'metricsProvider.ssl.c' in key}}
+    server = Server(build.server, {
+        'metricsProvider.className': PROMETHEUS, 'metricsProvider.httpHost': '127.0.0.1', 'metricsProvider.httpsPort': port,
+        'metricsProvider.prometheusMetricsSummaryRotateIntervalSeconds': 30,
+        **{key: value for key, value in settings.items() if key.startswith('metrics')}}).start()
+    server.stop()
+    for key in ('metricsProvider.ssl.keyStore.password', 'metricsProvider.ssl.trustStore.password'):
+        server.cfg[key] = None
+        assert 'REFUSAL: it has no default for ' + key in check(build, server.write_config(), 2)
+        server.cfg[key] = settings[key]
+    check(build, server.write_config(), 0)
+    server.java_classpath = releases.classpath(releases.REFERENCE, with_http=True)
+    server.start(java)
+    with contextlib.closing(HTTPSConnection('127.0.0.1', port, timeout=PATIENCE, context=ca.context('server'))) as connection:
+        connection.request('GET', '/metrics')
+        assert b'znode_count' in connection.getresponse().read()
+
+
+def test_certificates_without_ip_addresses_need_reverse_lookups(build, java, folder):
+    ca, advice = certificates.Authority(folder), 'set ssl.quorum.allowReverseDnsLookup=true'
+    ca.issue('server', '/CN=zk', 'DNS:localhost')
+    ensemble = Ensemble([build.server] * 3, cfg={'sslQuorum': 'true', 'fips-mode': 'false', **ca.settings(prefix='ssl.quorum.')})
+    for member in ensemble:
+        member.cfg.update({f'server.{one.sid}': f'localhost:{one.quorum_port}:{one.election_port}' for one in ensemble})
+    member = ensemble.start(leader=3)[1]
+    member.stop()
+    assert re.search('LOSS: .*' + advice, check(build, member.config_path, 1))
+    assert advice not in check(build, member.config_path, 0, release=releases.PREVIOUS)
+    assert advice not in check(build, member.config_path, 0, '-Dzookeeper.ssl.quorum.clientHostnameVerification=false')
+    with_address = ca.issue('other', '/CN=zk', certificates.HERE)
+    assert advice in check(build, member.config_path, 0, '-Dzookeeper.ssl.quorum.client.keyStore.location=' + with_address)
+    member.cfg['ssl.quorum.allowReverseDnsLookup'] = 'true'
+    assert advice not in check(build, member.write_config(), 0)
+    member.java_classpath = releases.classpath(releases.REFERENCE)
+    member.start(java)
+    wait_for(lambda: member.role() == FOLLOWER, 'ZooKeeper to follow')
+
+
 @pytest.fixture
 def stopped(build):
     server = Server(build.server).start()
@@ -134,6 +183,13 @@ def test_the_source_of_a_setting_does_not_matter(build, stopped, setting, findin
     assert finding in check(build, stopped.config_path, 1, '-Dzookeeper.' + setting)
     stopped.lines = setting
     assert finding in check(build, stopped.write_config(), 1)
+
+
+def test_every_store_is_examined(build, stopped):
+    stopped.cfg.update({store + 'location': 'missing.pem' for store in KEY_STORES + TRUST_STORES})
+    output = check(build, stopped.write_config(), 1)
+    assert sorted(re.findall(r'UNVERIFIED: (\S+)location: cannot read', output)) == sorted(KEY_STORES + TRUST_STORES)
+    assert 'has not been tested' not in output
 
 
 @pytest.mark.parametrize('line', ['tickTime=2000 # two seconds', 'reconfigEnabled=yes', 'intBufferStartingSizeBytes=1'])

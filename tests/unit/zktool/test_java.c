@@ -33,7 +33,8 @@ static void a_directory_without_special_data_needs_no_settings(void)
     contains(ran.out, "nothing has to be set for it\n");
     ran = run_tool("", "check", "--for", "java", config_for(dir, ""), NULL);
     CU_ASSERT_EQUAL(ran.code, ZK_TOOL_OK);
-    contains(ran.out, "a Java server 3.9 with this data:\n");
+    contains(ran.out, "a Java server 3.9 with this data:\n  note: release 3.9 is assumed");
+    CU_ASSERT_PTR_NULL(strstr(check("3.9", join(dir, "data")).out, "--release"));
     contains(ran.out, "note: it purges nothing unless autopurge.purgeInterval is set");
 }
 
@@ -196,6 +197,8 @@ static void releases_and_arguments_are_checked(void)
 
     CU_ASSERT_TRUE(zk_tool_java_release("3.8", &release) && release == 30800);
     CU_ASSERT_TRUE(zk_tool_java_release("3.5.10", &release) && release == 30510);
+    CU_ASSERT_TRUE(zk_tool_java_release("3.10.0-1234abc", &release) && release == 31000);
+    CU_ASSERT_FALSE(zk_tool_java_release("3.9.5-paddock-0.8.0", &release));
     CU_ASSERT_FALSE(zk_tool_java_release("3.3", &release));
     CU_ASSERT_FALSE(zk_tool_java_release("3.8.x", &release));
     CU_ASSERT_FALSE(zk_tool_java_release("4.0", &release));
