@@ -68,7 +68,7 @@ add_programs() {
     install "$here"/start/{curl,gosu,zkserver} "$root/usr/local/bin"
     ln -s zkserver "$root/usr/local/bin/zkcli"
     sed -i '1a . /opt/paddock/start/locate.sh' "$root/opt/paddock/bin/zkEnv.sh"
-    for name in 3.8.{0..6} 3.9.{0..5}; do ln -s opt/paddock "$root/apache-zookeeper-$name-bin"; done
+    for name in 3.8.{0..6} 3.9.{0..7} 3.10.0; do ln -s opt/paddock "$root/apache-zookeeper-$name-bin"; done
 }
 
 # Each directory in adapters has the files that one deployment tool calls, at their paths in the image.
