@@ -151,9 +151,11 @@ static bool takes_line(const char *key)
 /* Every row passes through here, which removes its secrets. */
 static void add_row(row_lister_t *lister, zk_config_row_t row)
 {
+    bool is_list_version = row.from == ZK_CONFIG_FROM_SERVERS && strcmp(row.key, "version") == 0;
+
     if (row.from == ZK_CONFIG_FROM_FILE && row.text != NULL && zk_config_is_stray(row.key, row.text, lister->pool))
         row.key = "***";
-    if (row.text != NULL) {
+    if (row.text != NULL && !is_list_version) {
         row.text = zk_config_show_value(row.property != NULL ? row.property : row.key, row.text, lister->pool);
         row.is_secret = row.text == NULL;
     }
@@ -328,6 +330,8 @@ static void add_define(row_lister_t *lister, const zk_config_property_t *define)
     zk_config_row_t row = {.key = define->name, .text = define->value, .from = ZK_CONFIG_FROM_PROPERTY,
                            .property = define->name};
 
+    if (strcmp(define->name, "sun.java.command") == 0) /* the start scripts add it, for process lists */
+        return;
     if (takes_property(key, has_prefix))
         add_setting(lister, key);
     if (apr_hash_get(lister->used, define->name, APR_HASH_KEY_STRING) != NULL)

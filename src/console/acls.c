@@ -1,6 +1,7 @@
 /* acls.c -- writes ACLs as JSON, and reads those that a browser sends.
  *
- * A browser sends a line for each entry, since the subject of a certificate has commas. */
+ * A browser sends a line for each entry, since the subject of a certificate has commas.  An entry of the scheme
+ * `password` becomes one of `digest`, because only the server knows its algorithm. */
 #include "console/console_internal.h"
 
 #include <string.h>
@@ -56,6 +57,18 @@ static bool read_entry(zk_str_t line, zk_acl_t *entry)
     entry->id.scheme = zk_str_n(line.data, (size_t)(first - line.data));
     entry->id.id = zk_str_n(first + 1, (size_t)(last - first - 1));
     return true;
+}
+
+void zk_console_hash_passwords(const zk_console_t *console, zk_acl_vector_t *acl, zk_arena_t *arena)
+{
+    for (int32_t i = 0; i < acl->count; i++) {
+        zk_id_t *id = &acl->items[i].id;
+        /* Without a colon, the whole text would be stored as the name of the user. */
+        bool has_user = memchr(id->id.data, ':', zk_str_size(id->id)) != NULL;
+
+        if (zk_str_equal_c(id->scheme, "password") && has_user)
+            *id = (zk_id_t){zk_str("digest"), zk_auth_digest_id(&console->rules->auth, id->id, arena)};
+    }
 }
 
 bool zk_console_read_acl(zk_http_exchange_t *exchange, zk_str_t text, zk_acl_vector_t *acl, zk_arena_t *arena)

@@ -5,10 +5,14 @@
  * No write checks a czxid, so a read does that directly before it. */
 #include "console/console_internal.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "wire/codec.h"
 #include "wire/opcode.h"
+
+enum { REQUEST_HEADER_BYTES = 8, ANY_VERSION = -1 };
 
 /* The version that EXCHANGE asks for; false: there is none, and EXCHANGE is answered. */
 static bool read_version(zk_http_exchange_t *exchange, int32_t *version)
@@ -22,6 +26,31 @@ static bool read_version(zk_http_exchange_t *exchange, int32_t *version)
         return true;
     zk_http_refuse(exchange, 400, "the query needs version=N, that of the znode as it was shown");
     return false;
+}
+
+/* A user may have the permission to delete a znode, but not to read its version. */
+static bool read_version_to_delete(zk_http_exchange_t *exchange, int32_t *version)
+{
+    const char *text = zk_http_query(exchange, "version", 0);
+
+    *version = ANY_VERSION;
+    return (text != NULL && strcmp(text, "any") == 0) || read_version(exchange, version);
+}
+
+/* Would the server accept REQUEST, of kind DESC?  It closes the connection after a longer one, so EXCHANGE is answered
+ * here if not. */
+static bool fits(const zk_console_t *console, zk_http_exchange_t *exchange, const zk_record_desc_t *desc,
+                 const void *request)
+{
+    zk_buffer_t encoded = ZK_BUFFER_INIT;
+    int64_t excess;
+
+    zk_record_encode(desc, request, &encoded);
+    excess = REQUEST_HEADER_BYTES + (int64_t)zk_buffer_size(&encoded) - console->config->frame_bytes_max;
+    zk_buffer_free(&encoded);
+    if (excess > 0)
+        zk_http_refuse(exchange, 413, "the request is %" PRId64 " bytes too long for the limit jute.maxbuffer", excess);
+    return excess <= 0;
 }
 
 /* Is PATH still the znode whose czxid EXCHANGE names, if it names one?  If not, EXCHANGE is answered. */
@@ -75,7 +104,10 @@ static void answer_as_child(zk_http_exchange_t *exchange, zk_code_t code, const 
     int size = (int)(strrchr(path, '/') - path);
 
     if (code == ZK_CODE_NO_AUTH)
-        zk_http_refuse(exchange, 403, "the ACL of the parent, %.*s, does not allow this", size > 0 ? size : 1, path);
+        zk_http_refuse(exchange, 403, "the ACL of the parent, %.*s, does not allow this, or a subtree rule does not",
+                       size > 0 ? size : 1, path);
+    else if (code == ZK_CODE_INVALID_ACL)
+        zk_http_refuse(exchange, 400, "no ACL can name this login, so it cannot create a private znode");
     else
         answer(exchange, code, path, stat);
 }
@@ -88,7 +120,6 @@ void zk_console_answer_create(zk_console_t *console, zk_http_exchange_t *exchang
     zk_arena_t *arena;
     zk_create_request_t request;
     zk_create2_response_t reply;
-    zk_code_t code;
 
     if (visitor == NULL)
         return;
@@ -96,10 +127,13 @@ void zk_console_answer_create(zk_console_t *console, zk_http_exchange_t *exchang
         acl.id = (zk_id_t){{"auth", 4}, {"", 0}};
     arena = zk_arena_create();
     request = (zk_create_request_t){zk_str(path), body, {1, &acl}, ZK_CREATE_PERSISTENT};
-    code = zk_console_session_call(zk_console_session_of(visitor), ZK_OP_CREATE2,
-                                   &zk_record_create_request, &request, &zk_record_create2_response,
-                                   &reply, arena);
-    answer_as_child(exchange, code, path, &reply.stat);
+    if (fits(console, exchange, &zk_record_create_request, &request)) {
+        zk_code_t code = zk_console_session_call(zk_console_session_of(visitor), ZK_OP_CREATE2,
+                                                 &zk_record_create_request, &request, &zk_record_create2_response,
+                                                 &reply, arena);
+
+        answer_as_child(exchange, code, path, &reply.stat);
+    }
     zk_arena_destroy(arena);
     zk_console_leave(console, visitor);
 }
@@ -109,11 +143,13 @@ void zk_console_answer_set(zk_console_t *console, zk_http_exchange_t *exchange, 
     const char *path;
     zk_console_visitor_t *visitor = zk_console_enter_to_write(console, exchange, &path);
     zk_arena_t *arena = zk_arena_create();
+    bool is_null = zk_http_query(exchange, "null", 0) != NULL;
+    zk_set_data_request_t request = {zk_str(path), is_null ? ZK_STR_NULL : body, 0};
     zk_set_data_response_t reply;
-    int32_t version;
 
-    if (visitor != NULL && read_version(exchange, &version) && is_same_znode(exchange, visitor, path, arena)) {
-        zk_set_data_request_t request = {zk_str(path), body, version};
+    if (visitor != NULL && read_version(exchange, &request.version) &&
+        fits(console, exchange, &zk_record_set_data_request, &request) &&
+        is_same_znode(exchange, visitor, path, arena)) {
         zk_code_t code = zk_console_session_call(zk_console_session_of(visitor), ZK_OP_SET_DATA,
                                                  &zk_record_set_data_request, &request,
                                                  &zk_record_set_data_response, &reply, arena);
@@ -133,7 +169,8 @@ void zk_console_answer_delete(zk_console_t *console, zk_http_exchange_t *exchang
     int32_t version;
 
     (void)body;
-    if (visitor != NULL && read_version(exchange, &version) && is_same_znode(exchange, visitor, path, arena)) {
+    if (visitor != NULL && read_version_to_delete(exchange, &version) &&
+        is_same_znode(exchange, visitor, path, arena)) {
         zk_delete_request_t request = {zk_str(path), version};
 
         answer_as_child(exchange,
@@ -151,12 +188,16 @@ void zk_console_answer_set_acl(zk_console_t *console, zk_http_exchange_t *exchan
     const char *path;
     zk_console_visitor_t *visitor = zk_console_enter_to_write(console, exchange, &path);
     zk_arena_t *arena = zk_arena_create();
-    zk_set_acl_request_t request = {.version = 0};
+    zk_set_acl_request_t request = {.path = zk_str(path)};
     zk_set_acl_response_t reply;
+    bool is_valid;
 
-    if (visitor != NULL && read_version(exchange, &request.version) &&
-        zk_console_read_acl(exchange, body, &request.acl, arena) && is_same_znode(exchange, visitor, path, arena)) {
-        request.path = zk_str(path);
+    is_valid = visitor != NULL && read_version(exchange, &request.version) &&
+               zk_console_read_acl(exchange, body, &request.acl, arena);
+    if (is_valid)
+        zk_console_hash_passwords(console, &request.acl, arena);
+    if (is_valid && fits(console, exchange, &zk_record_set_acl_request, &request) &&
+        is_same_znode(exchange, visitor, path, arena)) {
         answer(exchange,
                zk_console_session_call(zk_console_session_of(visitor), ZK_OP_SET_ACL, &zk_record_set_acl_request,
                                        &request, &zk_record_set_acl_response, &reply, arena),

@@ -9,7 +9,7 @@
 
 #define API "/api/v1/"
 
-enum { CREDENTIAL_BYTES_MAX = 4096, PATH_BYTES_MAX = 8192 };
+enum { CREDENTIAL_BYTES_MAX = 4096 };
 
 typedef enum body_kind { BODY_NONE, BODY_CREDENTIAL, BODY_VALUE } body_kind_t;
 
@@ -130,10 +130,8 @@ static size_t add_route(zk_console_t *console, zk_http_t *http, size_t first)
         route.methods |= requests[i].method;
         if (requests[i].body == BODY_CREDENTIAL)
             route.body_bytes_max = CREDENTIAL_BYTES_MAX;
-        else if (requests[i].body == BODY_VALUE) /* the path needs some room in the same frame */
-            route.body_bytes_max = console->config->frame_bytes_max > 2 * PATH_BYTES_MAX
-                                       ? console->config->frame_bytes_max - PATH_BYTES_MAX
-                                       : console->config->frame_bytes_max / 2;
+        else if (requests[i].body == BODY_VALUE)
+            route.body_bytes_max = console->config->frame_bytes_max;
     }
     zk_http_add(http, &route);
     return i;
@@ -198,6 +196,7 @@ apr_status_t zk_console_create(zk_console_t **made, const zk_config_t *config,
 
     console->config = config;
     console->superuser_help = describe_superuser(config, pool);
+    console->writers = zk_console_read_writers(config, pool);
     console->rules = rules;
     console->net = net;
     console->inquiries = inquiries;

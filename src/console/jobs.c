@@ -56,6 +56,7 @@ static zk_console_job_t *dequeue(zk_console_t *console)
 
 static void run_job(zk_console_t *console, zk_console_job_t *job)
 {
+    zk_console_extend_login(console, job->exchange);
     if (zk_console_has_expected_login(console, job->exchange))
         job->answer(console, job->exchange,
                     zk_str_n((const char *)zk_buffer_bytes(&job->body), zk_buffer_size(&job->body)));

@@ -133,6 +133,7 @@ static void write_member(const zk_health_t *health, const zk_health_member_t *me
         zk_json_integer(json, "latency_max_ms", member->latency_max_ms);
     } else {
         zk_json_bool(json, "unknown", !member->is_down);
+        zk_json_bool(json, "running", member->is_running);
         zk_json_text(json, "why", member->why);
     }
     zk_json_close(json);

@@ -1,4 +1,4 @@
-/* past_tree.h -- builds a subtree as it was, from this server's files, for a visitor who may know all of it. */
+/* past_tree.h -- builds a subtree as it was, from this server's files. */
 #ifndef ZK_CONSOLE_PAST_TREE_H
 #define ZK_CONSOLE_PAST_TREE_H
 
@@ -18,8 +18,8 @@ typedef struct zk_console_past {
 } zk_console_past_t;
 
 /* List in PUT the znodes of ASKED.  Returns 0, or the status of HTTP with which to refuse it, and a NOTE.  The znodes
- * of PUT live in POOL; PUT is zeroed by the caller, and freed in any case.  SESSION is the visitor's, and is kept
- * alive. */
+ * of PUT live in POOL; PUT is zeroed by the caller, and freed in any case.  SESSION is kept alive.  It must be the
+ * superuser's, because no ACL is checked. */
 int zk_console_list_past(zk_console_t *console, zk_console_session_t *session, zk_console_past_t *asked,
                          zk_subtree_t *put, apr_pool_t *pool, zk_note_t *note);
 

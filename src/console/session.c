@@ -35,6 +35,7 @@ struct zk_console_session {
     int32_t xid;
     zk_buffer_t input;  /* received bytes */
     zk_buffer_t events; /* whole frames with events that nobody has asked for yet */
+    bool has_overflowed; /* the events after those are lost */
     zk_buffer_t output;
 };
 
@@ -67,6 +68,7 @@ static void disconnect(zk_console_session_t *session)
     session->id = 0;
     zk_buffer_free(&session->input);
     zk_buffer_free(&session->events);
+    session->has_overflowed = false;
 }
 
 static int32_t next_xid(zk_console_session_t *session)
@@ -97,10 +99,12 @@ static bool await_frame(zk_console_session_t *session, zk_frame_t *frame, int64_
     return true;
 }
 
-/* Keep the event in FRAME.  A stream that nobody reads keeps the oldest ones. */
+/* Keep the event in FRAME.  Above the limit, the oldest ones stay, and the reader learns of the loss after them. */
 static void keep_event(zk_console_session_t *session, const zk_frame_t *frame)
 {
-    if ((int64_t)zk_buffer_size(&session->events) < zk_budget_bytes(ZK_BUDGET_CONSOLE) / EVENTS_SHARE)
+    if ((int64_t)zk_buffer_size(&session->events) >= zk_budget_bytes(ZK_BUDGET_CONSOLE) / EVENTS_SHARE)
+        session->has_overflowed = true;
+    if (!session->has_overflowed)
         zk_buffer_append(&session->events, frame->body - ZK_FRAME_PREFIX_BYTES, frame->bytes);
 }
 
@@ -383,7 +387,9 @@ bool zk_console_session_event(zk_console_session_t *session, int32_t timeout_ms,
     apr_status_t rv = APR_SUCCESS;
     bool is_whole;
 
-    if (session->inside != NULL && zk_buffer_size(&session->events) == 0) {
+    if (session->has_overflowed && zk_buffer_size(&session->events) == 0) {
+        rv = ZK_E_FULL;
+    } else if (session->inside != NULL && zk_buffer_size(&session->events) == 0) {
         rv = zk_inside_receive(session->inside, &session->input, timeout_ms);
         sort_input(session);
     }

@@ -47,7 +47,7 @@ zk_code_t zk_console_session_exists(zk_console_session_t *session, const zk_str_
                                     zk_arena_t *arena);
 
 /* Wait up to TIMEOUT_MS for the next event of a watch, whose path is in ARENA; false: none came.  *IS_LOST: the
- * connection has ended, and its watches with it. */
+ * connection has ended, and its watches with it, or there were too many events to keep. */
 bool zk_console_session_event(zk_console_session_t *session, int32_t timeout_ms,
                               zk_watcher_event_t *event, bool *is_lost, zk_arena_t *arena);
 

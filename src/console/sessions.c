@@ -96,14 +96,17 @@ static void end_list(session_listing_t *listing, const char *key)
 
 /* ---- connections ---- */
 
-static bool is_chosen(const session_listing_t *listing, const zk_replica_client_view_t *view)
+static bool is_chosen(const session_listing_t *listing, const zk_admin_facts_t *facts,
+                      const zk_replica_client_view_t *view)
 {
+    bool is_ipv6 = memchr(view->address.data, ':', zk_str_size(view->address)) != NULL;
     char text[160];
 
     if (listing->word == NULL)
         return true;
-    snprintf(text, sizeof(text), "0x%" PRIx64 " %.*s", (uint64_t)view->session_id,
-             (int)view->address.length, view->address.data);
+    snprintf(text, sizeof(text), "0x%" PRIx64 " %s%.*s%s:%d", (uint64_t)view->session_id, is_ipv6 ? "[" : "",
+             (int)view->address.length, view->address.data, is_ipv6 ? "]" : "",
+             (int)zk_net_peer_port(facts->net, view->client));
     return strstr(text, listing->word) != NULL;
 }
 
@@ -150,7 +153,7 @@ static bool read_clients(zk_console_question_t *question, const zk_admin_facts_t
             zk_json_close(&listing->json);
             return false;
         }
-        if (!is_chosen(listing, &view))
+        if (!is_chosen(listing, facts, &view))
             continue;
         write_client(listing, facts, &view);
         if (++listing->count % (ENTRIES_PER_STEP / 4) == 0)
@@ -181,16 +184,12 @@ static bool read_ephemerals(session_listing_t *listing, const zk_admin_facts_t *
     bool has_more = true;
 
     for (int i = 0; i < ENTRIES_PER_STEP && has_more; i++) {
-        const zk_znode_t *znode =
-            zk_tree_next_ephemeral(zk_replica_tree(facts->replica), &listing->ephemerals);
+        const zk_znode_t *znode = zk_tree_next_of_owner(zk_replica_tree(facts->replica), &listing->ephemerals);
 
-        listing->is_cut = listing->count == ENTRIES_MAX;
-        has_more = znode != NULL && listing->ephemerals.session_id == listing->session_id;
-        if (!has_more || listing->is_cut) {
-            listing->is_cut = listing->is_cut && has_more;
-            has_more = false;
+        listing->is_cut = znode != NULL && listing->count == ENTRIES_MAX;
+        has_more = znode != NULL && !listing->is_cut;
+        if (!has_more)
             break;
-        }
         zk_buffer_clear(&path);
         zk_znode_path(znode, &path);
         zk_json_string(&listing->json, NULL,

@@ -219,13 +219,8 @@ static int32_t write_kick(asking_t *asking)
 
 void zk_console_answer_kick(zk_console_t *console, zk_http_exchange_t *exchange, zk_str_t body)
 {
-    zk_console_visitor_t *visitor = zk_console_enter(console, exchange);
-
     (void)body;
-    if (visitor != NULL && !zk_console_may_write(console, visitor, exchange))
-        zk_console_leave(console, visitor);
-    else
-        answer(console, visitor, exchange, NULL, write_kick);
+    answer(console, zk_console_enter_with(console, exchange, ZK_CONSOLE_AS_SUPERUSER), exchange, NULL, write_kick);
 }
 
 int32_t zk_console_read_changes(const char *text, zk_change_id_t *changes, int32_t capacity)

@@ -1,11 +1,12 @@
-/* visitors.c -- keeps a client session for each browser, and decides who may change znodes.
+/* visitors.c -- keeps a client session for each browser, with its login.
  *
  * Without a login, all requests from an address share a session.  A login creates one of its own, which is found by a
  * random cookie, only from the same address.  Changes also need the token that `me` shows: a page of another site
  * can make a browser send the cookie, but cannot read the token.
  *
  * A login by digest adds an identity, as `addauth` does: it proves no more than that its owner knows the password
- * that ACLs name.  One by SASL is checked against the users of the JAAS file.
+ * that ACLs name.  Only the superuser's name is rejected with another password.  A login by SASL is checked against
+ * the users of the JAAS file.
  *
  * Nobody is a visitor whom the client ports would not serve (admin/access.h).  This is checked for each request, so a
  * login ends as soon as its user is removed or has another password. */
@@ -15,7 +16,6 @@
 #include <string.h>
 
 #include "base/hex.h"
-#include "wire/opcode.h"
 
 enum { KEY_BYTES = 16 };
 
@@ -32,7 +32,7 @@ struct zk_console_visitor {
     zk_console_session_t *session;
     bool is_busy;
     bool has_left; /* to be freed when it is not busy any more */
-    int64_t used_ms; /* the last request, not counting the refreshes of an idle login */
+    _Atomic int64_t used_ms; /* the last request, not counting the refreshes of an idle login */
 };
 
 static char *copy(const char *text)
@@ -155,7 +155,7 @@ static zk_console_visitor_t *add(zk_console_t *console, const zk_http_exchange_t
 }
 
 /* The visitor with the login of EXCHANGE; NULL: it has none, or that ends now.  Under the lock. */
-static const zk_console_visitor_t *find_login(zk_console_t *console, const zk_http_exchange_t *exchange)
+static zk_console_visitor_t *find_login(zk_console_t *console, const zk_http_exchange_t *exchange)
 {
     char key[2 * KEY_BYTES + 1];
     zk_console_visitor_t *visitor;
@@ -219,6 +219,27 @@ bool zk_console_has_login(const zk_console_visitor_t *visitor)
     return visitor->key[0] != '\0';
 }
 
+bool zk_console_has_token(const zk_console_visitor_t *visitor, const zk_http_exchange_t *exchange)
+{
+    const char *token = zk_http_header(exchange, "X-Console-Token");
+
+    return token != NULL && zk_secret_equal(zk_str(token), zk_str(visitor->token));
+}
+
+/* A page that refreshes by itself must not keep a login alive. */
+void zk_console_extend_login(zk_console_t *console, const zk_http_exchange_t *exchange)
+{
+    zk_console_visitor_t *visitor;
+
+    if (zk_http_query(exchange, "idle", 0) != NULL)
+        return;
+    zk_console_lock(console);
+    visitor = find_login(console, exchange);
+    if (visitor != NULL)
+        visitor->used_ms = plat_monotonic_ms();
+    zk_console_unlock(console);
+}
+
 /* The visitor who has sent EXCHANGE, or a new one; NULL: there are too many, and EXCHANGE is answered. */
 static zk_console_visitor_t *take(zk_console_t *console, zk_http_exchange_t *exchange)
 {
@@ -244,8 +265,7 @@ static zk_console_visitor_t *take(zk_console_t *console, zk_http_exchange_t *exc
         visitor->is_busy = true;
     else
         visitor = add(console, exchange, &evicted);
-    /* A page that refreshes by itself must not keep a login alive. */
-    if (visitor != NULL && (key[0] == '\0' || zk_http_query(exchange, "idle", 0) == NULL))
+    if (visitor != NULL && !zk_console_has_login(visitor))
         visitor->used_ms = plat_monotonic_ms();
     zk_console_unlock(console);
     if (evicted != NULL)
@@ -315,60 +335,18 @@ zk_console_session_t *zk_console_session_like(zk_console_t *console, zk_console_
     return session;
 }
 
-/* ---- who may change znodes ---- */
-
-bool zk_console_may_write(zk_console_t *console, zk_console_visitor_t *visitor,
-                          zk_http_exchange_t *exchange)
-{
-    const char *token = zk_http_header(exchange, "X-Console-Token");
-
-    if (!console->config->console_may_write)
-        zk_http_refuse(exchange, 403,
-                       "the console of this server only reads; admin.console.write=true in its "
-                       "configuration lets it change znodes");
-    else if (visitor->key[0] == '\0')
-        zk_http_refuse(exchange, 401, "changes need a login");
-    else if (token == NULL || !zk_secret_equal(zk_str(token), zk_str(visitor->token)))
-        zk_http_refuse(exchange, 403,
-                       "the header X-Console-Token is missing or not that of this login: another "
-                       "site may have sent this request; load the page again");
-    else
-        return true;
-    return false;
-}
-
-zk_console_visitor_t *zk_console_enter_to_write(zk_console_t *console, zk_http_exchange_t *exchange, const char **path)
-{
-    zk_console_visitor_t *visitor;
-
-    *path = zk_console_path(exchange);
-    visitor = *path != NULL ? zk_console_enter(console, exchange) : NULL;
-    if (visitor == NULL || zk_console_may_write(console, visitor, exchange))
-        return visitor;
-    zk_console_leave(console, visitor);
-    return NULL;
-}
-
 /* ---- logins ---- */
 
-static void write_identities(zk_console_visitor_t *visitor, zk_json_writer_t *json)
+static void write_identities(const zk_whoami_response_t *identities, zk_json_writer_t *json)
 {
-    zk_arena_t *arena = zk_arena_create();
-    zk_whoami_response_t reply = {{0, NULL}};
-    zk_code_t code = visitor == NULL
-                         ? ZK_CODE_NO_AUTH
-                         : zk_console_session_call(visitor->session, ZK_OP_WHO_AM_I, NULL, NULL,
-                                                   &zk_record_whoami_response, &reply, arena);
-
     zk_json_open_array(json, "identities");
-    for (int32_t i = 0; code == ZK_CODE_OK && i < reply.client_info.count; i++) {
+    for (int32_t i = 0; i < identities->client_info.count; i++) {
         zk_json_open_object(json, NULL);
-        zk_json_string(json, "scheme", reply.client_info.items[i].auth_scheme);
-        zk_json_string(json, "id", reply.client_info.items[i].user);
+        zk_json_string(json, "scheme", identities->client_info.items[i].auth_scheme);
+        zk_json_string(json, "id", identities->client_info.items[i].user);
         zk_json_close(json);
     }
     zk_json_close(json);
-    zk_arena_destroy(arena);
 }
 
 /* Answer EXCHANGE with what is known of VISITOR; NULL: there is none, because of REFUSAL. */
@@ -376,17 +354,23 @@ static void tell_who(zk_console_t *console, zk_console_visitor_t *visitor, const
                      zk_http_exchange_t *exchange)
 {
     const zk_access_rules_t *rules = console->rules;
+    zk_arena_t *arena = zk_arena_create();
+    zk_whoami_response_t identities = {};
     zk_buffer_t out = ZK_BUFFER_INIT;
     zk_json_writer_t json;
     const char *error;
 
+    if (visitor != NULL)
+        (void)zk_console_ask_identities(visitor->session, &identities, arena);
     zk_json_begin(&json, &out);
     zk_json_open_object(&json, NULL);
     zk_json_text(&json, "login", visitor != NULL ? visitor->name : NULL);
     zk_json_text(&json, "token", visitor != NULL && visitor->key[0] != '\0' ? visitor->token : NULL);
     zk_json_integer(&json, "idle_ms", visitor != NULL ? plat_monotonic_ms() - visitor->used_ms : 0);
     zk_json_text(&json, "certificate", subject_of(console, exchange));
-    zk_json_bool(&json, "writes", console->config->console_may_write);
+    zk_console_write_rights(console, visitor != NULL && zk_console_has_login(visitor),
+                            zk_console_has_superuser(&identities), &json);
+    zk_json_string(&json, "digest_example", zk_auth_digest_id(&rules->auth, zk_str("USER:PASSWORD"), arena));
     zk_json_text(&json, "refusal", refusal);
     zk_json_open_array(&json, "schemes");
     if (rules->auth.digest_enabled && zk_access_check(rules, exchange, "digest", &error) == 0)
@@ -394,9 +378,10 @@ static void tell_who(zk_console_t *console, zk_console_visitor_t *visitor, const
     if (rules->acceptor != NULL && zk_access_check(rules, exchange, "sasl", &error) == 0)
         zk_json_text(&json, NULL, "sasl");
     zk_json_close(&json);
-    write_identities(visitor, &json);
+    write_identities(&identities, &json);
     zk_json_close(&json);
     zk_console_answer_json(exchange, &out);
+    zk_arena_destroy(arena);
 }
 
 void zk_console_answer_me(zk_console_t *console, zk_http_exchange_t *exchange, zk_str_t body)
@@ -435,6 +420,24 @@ static void end_login(zk_console_t *console, zk_console_visitor_t *visitor)
     zk_console_leave(console, visitor);
 }
 
+/* Without a list of users, the server accepts any digest.  Does CREDENTIAL have the superuser's name with another
+ * password? */
+static bool poses_as_superuser(const zk_auth_config_t *config, zk_str_t credential)
+{
+    zk_arena_t *arena;
+    bool poses;
+
+    if (config->digest_users != NULL)
+        return false;
+    if (!zk_str_starts_with(credential, "super:"))
+        return zk_auth_is_wrong_password(config, credential);
+    arena = zk_arena_create();
+    poses = config->super_digest == NULL ||
+            !zk_str_equal_c(zk_auth_digest_id(config, credential, arena), config->super_digest);
+    zk_arena_destroy(arena);
+    return poses;
+}
+
 /* Add a visitor with a login of SCHEME, who is busy; NULL: EXCHANGE is answered. */
 static zk_console_visitor_t *admit(zk_console_t *console, zk_http_exchange_t *exchange,
                                    const char *scheme, zk_str_t auth)
@@ -468,11 +471,16 @@ static zk_console_visitor_t *admit(zk_console_t *console, zk_http_exchange_t *ex
         visitor->checked = -1;
         code = zk_console_session_login(visitor->session, scheme, auth);
     }
+    if (code == ZK_CODE_OK && strcmp(scheme, "digest") == 0 && poses_as_superuser(&console->rules->auth, auth))
+        code = ZK_CODE_AUTH_FAILED;
     if (code == ZK_CODE_OK)
         return visitor;
     end_login(console, visitor);
     if (code == ZK_CODE_CONNECTION_LOSS)
         zk_http_refuse(exchange, 503, "this server does not serve clients now; try another one");
+    else if (zk_str_starts_with(auth, "super:"))
+        zk_http_refuse(exchange, 403, "wrong password; %s. Each server has its own, which changes at every start",
+                       console->superuser_help);
     else
         zk_http_refuse(exchange, 403, "the login was refused: the name or the password is wrong, "
                                       "or this server has no logins of this kind");

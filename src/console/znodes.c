@@ -98,7 +98,10 @@ const char *zk_console_path(zk_http_exchange_t *exchange)
     }
     if (path != NULL && (strcmp(path, "/") == 0 || (*path == '/' && *at == '\0')))
         return path;
-    zk_http_refuse(exchange, 400, "the query needs path=/..., without empty names, '.' and '..'");
+    if (path == NULL)
+        zk_http_refuse(exchange, 400, "the query needs path=/...");
+    else
+        zk_http_refuse(exchange, 400, "a path begins with a slash, and has no name that is empty, '.' or '..'");
     return NULL;
 }
 

@@ -576,8 +576,7 @@ void zk_tree_visit_owners(const zk_tree_t *tree, void (*visit)(void *baton, int6
         visit(baton, (int64_t)entry->key);
 }
 
-/* The next znode of the present owner; NULL: there is none. */
-static const zk_znode_t *next_of_owner(const zk_tree_t *tree, zk_ephemerals_place_t *place)
+const zk_znode_t *zk_tree_next_of_owner(const zk_tree_t *tree, zk_ephemerals_place_t *place)
 {
     const zk_ephemeral_set_t *set = zk_map64_get(&tree->owners, (uint64_t)place->session_id);
     const zk_map64_entry_t *entry;
@@ -594,7 +593,7 @@ static const zk_znode_t *next_of_owner(const zk_tree_t *tree, zk_ephemerals_plac
 
 const zk_znode_t *zk_tree_next_ephemeral(const zk_tree_t *tree, zk_ephemerals_place_t *place)
 {
-    const zk_znode_t *znode = next_of_owner(tree, place);
+    const zk_znode_t *znode = zk_tree_next_of_owner(tree, place);
 
     while (znode == NULL) {
         const zk_map64_entry_t *owner;
@@ -605,7 +604,7 @@ const zk_znode_t *zk_tree_next_ephemeral(const zk_tree_t *tree, zk_ephemerals_pl
             return NULL;
         place->session_id = (int64_t)owner->key;
         place->znode_cursor = 0;
-        znode = next_of_owner(tree, place);
+        znode = zk_tree_next_of_owner(tree, place);
     }
     return znode;
 }

@@ -4,6 +4,7 @@ from harness import cleanup
 from harness.waiting import wait_for
 
 ENTER = '\ue007'  # Firefox does not take a line feed for this key
+ESCAPE = '\ue00c'
 # One call for all elements: on a busy machine each call to the browser takes a tenth of a second.
 FIND = """
 const [selector, text] = arguments;
@@ -80,7 +81,12 @@ class Browser:
         return self.driver.execute_script('return document.body.innerText')
 
     def click(self, selector, text=None):
-        self.until(lambda: self.find(selector, text).click() or True, '%s to click on' % selector)
+        """Waits until the element is enabled, as a button is only after the page has learned of a login."""
+        def has_clicked():
+            element = self.find(selector, text)
+            return element.is_enabled() and (element.click() or True)
+
+        self.until(has_clicked, '%s to click on' % selector)
 
     def type(self, selector, text):
         element = self.find(selector)

@@ -151,3 +151,42 @@ def test_a_server_that_returns_with_older_data_leaves_a_gap(browser, ours):
     browser.find('.gap')
     client.create('/after')
     browser.until(lambda: rows(browser)[-2:] == ['gap', '/after'], 'the gap and the change')
+
+
+def test_a_list_that_is_partial_says_so(browser, alone):
+    browser.open(url(alone, '#/changes/'))
+    browser.find('main .partial', 'leaves out changes of ACLs, and znodes that you may not read')
+    browser.log_in('super', 'secret')
+    browser.until(lambda: browser.texts('main .partial') == [''], 'no such note for the superuser')
+
+
+def test_the_tab_returns_to_the_path_and_its_rows(browser, alone):
+    browser.open(url(alone, '#/changes/a'))
+    browser.find('main', 'Waiting for changes')
+    Client(alone).create('/a/b')
+    browser.find('.changes a', '/a/b')
+    browser.click('nav a', 'Overview')
+    browser.find('.status', 'standalone')
+    browser.click('nav a', 'Changes')
+    browser.until(lambda: rows(browser)[:1] == ['/a/b'], 'the earlier row')
+    assert browser.find('main .find').get_property('value') == '/a'
+
+
+def test_many_tabs_do_not_use_up_the_connections_of_the_browser(browser, alone):
+    first = browser.driver.current_window_handle
+    try:
+        for number in range(7):
+            if number > 0:
+                browser.driver.switch_to.new_window('tab')
+            browser.open(url(alone, '#/changes/'))
+            browser.find('main', 'Waiting for changes')
+    finally:
+        for handle in set(browser.driver.window_handles) - {first}:
+            browser.driver.switch_to.window(handle)
+            browser.driver.close()
+        browser.driver.switch_to.window(first)
+    browser.find('#trouble', 'newer tabs follow changes')
+    browser.click('#refresh')
+    browser.until(lambda: not browser.all('.stale'), 'the stream')
+    Client(alone).create('/after')
+    browser.until(lambda: rows(browser) == ['gap', '/after'], 'the gap and the change')

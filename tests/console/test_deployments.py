@@ -39,7 +39,7 @@ def test_a_certificate_logs_in_on_a_tls_port(ours, folder):
     browser = Chromium(certificate=(authority, 'client'))
     browser.open(url(server, '#/tree/a').replace('http:', 'https:'))
     browser.find('.znode .value', 'first')
-    assert browser.all('.znode button.danger') == []
+    assert not browser.find('.znode button.danger').is_enabled()
     browser.click('#login', 'Log in')
     browser.driver.execute_script(LOSE_THE_NEXT_LOGIN)
     browser.click('#login-dialog button', 'Use the certificate CN=alice')

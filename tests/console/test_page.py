@@ -13,6 +13,7 @@ from harness.ensemble import Ensemble
 from harness.server import Server
 from harness.waiting import wait_for
 from harness.web import ask, with_admin
+from security.rules import with_rules
 
 pytestmark = pytest.mark.browsers('chromium', 'firefox')
 
@@ -37,7 +38,7 @@ def test_servers_that_cannot_be_asked_are_unknown_not_down(browser, ours):
     browser.open(url(ensemble[1]))
     browser.find('.problems', 'The state of server 3 (127.0.0.1) is unknown')
     browser.find('.members')
-    assert browser.texts('.members .state') == ['does not respond', 'unknown', 'unknown']
+    assert browser.texts('.members .state') == ['does not serve', 'unknown', 'unknown']
 
 
 def test_a_lost_leader_and_a_lost_quorum_are_seen(browser, ours):
@@ -152,6 +153,33 @@ def test_sessions_show_what_they_hold(browser, server):
     browser.find('main', '/config/orders')
 
 
+def test_a_session_lists_each_ephemeral_once_and_is_found_by_its_port(browser, alone):
+    client = Client(alone)
+    paths = [client.create('/a/' + name, flags=w.EPHEMERAL) for name in 'xy']
+    browser.open(url(alone, '#/sessions/%#x' % (client.connected.session % 2 ** 64)))
+    browser.find('[aria-label=Session] li')
+    assert browser.texts('[aria-label=Session] li') == paths
+    browser.type('.local .find', '127.0.0.1:%d' % client.sock.getsockname()[1])
+    browser.find('.local [role=status]', ', 1 shown')
+
+
+def test_a_second_search_has_the_same_parent(browser, server):
+    browser.open(url(server, '#/tree/config'))
+    browser.type('.find', 'orders\n')
+    browser.click('.found a', 'orders')
+    browser.find('h1.path', 'orders')
+    browser.type('.find', 'pay\n')
+    browser.find('.found', '1 child of /config with')
+    browser.type('.find', '/config//orders\n')
+    browser.find('.znode .error', 'has no name that is empty')
+
+
+def test_the_subtree_rule_is_shown_beside_the_acl(browser, ours):
+    server = with_rules(with_admin(Server(ours)), '/ r ip:* # everybody').start()
+    browser.open(url(server, '#/tree/zookeeper'))
+    browser.find('[aria-label="Subtree rule"]', '/ r ip:*')
+
+
 # ---- changes as they happen
 
 def follow_changes(browser, server, path):
@@ -194,7 +222,8 @@ def test_a_required_login_is_asked_for(browser, ours, folder):
 def test_a_browser_without_login_changes_nothing(browser, server):
     browser.open(url(server, '#/tree/config/search'))
     browser.find('.value')
-    assert browser.all('.znode button.danger') == []
+    browser.find('.znode .denial', 'log in to make changes')
+    assert not browser.find('.znode button.danger').is_enabled()
 
 
 def test_somebody_logs_in_and_edits(browser, ensemble):
@@ -270,7 +299,7 @@ def test_history_reads_only_the_end_of_a_long_log(browser, ours):
     browser.find('main [role=status]', 'At least')
     browser.find('.past li:first-child ins', '19999')
     browser.click('main button', 'Show older')
-    browser.find('.past li:first-child ins', '19900')
+    browser.find('.past li:first-child ins', '19899')
     browser.open(url(server, '#/history/busy/quiet'))
     browser.find('.past .create ins', 'early')
 
@@ -315,3 +344,11 @@ def test_the_views_of_all_servers_lead_to_a_kick(browser, ensemble):
     browser.click('dialog button.danger')
     browser.find('.lock', 'nobody waits')
     assert holder.frame() is None
+
+
+def test_sizes_shows_the_chosen_column_although_the_order_stays(browser, alone):
+    open_logged_in(browser, alone, '#/sizes/a', 'super')
+    Client(alone).create('/a/only')
+    for button, head in ('memory', 'Memory'), ('znodes', 'Znodes'), ('data', 'Data'):
+        browser.click('.forms button', button)
+        browser.find('thead .sorted', head)

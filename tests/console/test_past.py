@@ -42,6 +42,11 @@ def alice(ensemble):
 
 
 @pytest.fixture
+def root(ensemble):
+    return Visitor(ensemble.followers()[0], SUPER_AUTH.decode())
+
+
+@pytest.fixture
 def owner(ensemble):
     return Client(ensemble.followers()[0]).authenticate(b'alice:wonder')
 
@@ -68,20 +73,20 @@ def test_history_has_what_the_visitor_may_read(alice, owner):
 @pytest.mark.builds('native', 'address')
 def test_a_preview_inside_the_deletes_of_a_script_names_their_beginning(ours):
     server = alone(ours)
-    alice, owner, paths = Visitor(server, 'alice:wonder'), Client(server), ['/app', '/app/a', '/app/b']
+    root, owner, paths = Visitor(server, SUPER_AUTH.decode()), Client(server), ['/app', '/app/a', '/app/b']
     for path in paths:
         owner.create(path)
     for path in reversed(paths):
         Client(server).delete(path)
-    partial = alice.ask('POST', 'restore', path='/app', at=hex(server.zxid() - 1)).json
-    whole = bring_back(alice, '/app', partial['before_deletion']).json
+    partial = root.ask('POST', 'restore', path='/app', at=hex(server.zxid() - 1)).json
+    whole = bring_back(root, '/app', partial['before_deletion']).json
     assert (partial['missing'], whole['missing']) == (1, 3) and 'before_deletion' not in whole
 
 
 @pytest.mark.builds('native', 'address', 'thread')
 def test_a_subtree_comes_back_as_the_preview_said(ours):
     server = alone(ours)
-    alice, owner = Visitor(server, 'alice:wonder'), Client(server).authenticate(b'alice:wonder')
+    root, owner = Visitor(server, SUPER_AUTH.decode()), Client(server).authenticate(b'alice:wonder')
     for path, acl in ('/app', w.OPEN_ACL), ('/app/gone', w.CREATOR_ACL), ('/app/same', w.OPEN_ACL):
         owner.create(path, b'then', acl)
     owner.delete(owner.create('/app/gone/job-', flags=w.SEQUENTIAL))
@@ -93,7 +98,7 @@ def test_a_subtree_comes_back_as_the_preview_said(ours):
     owner.set('/app', b'now')
     owner.do(w.SET_ACL, w.set_acl('/app', [*w.CREATOR_ACL, *w.READ_ACL]))
     changed = tree(server, '/app')
-    preview = alice.ask('POST', 'restore', path='/app', at=at).json
+    preview = root.ask('POST', 'restore', path='/app', at=at).json
     then, anyone = {'bytes': 4, 'data': 'dGhlbg=='}, {'scheme': 'world', 'id': 'anyone'}
     mine = {'scheme': 'digest', 'id': 'alice', 'permissions': 'rwcda'}
     assert (preview['total'], preview['ephemerals']) == (2, 1) and preview['changes'] == [
@@ -101,20 +106,20 @@ def test_a_subtree_comes_back_as_the_preview_said(ours):
          'acl': [{**anyone, 'permissions': 'rwcda'}], 'present_acl': [mine, {**anyone, 'permissions': 'r'}]},
         {'path': '/app/gone', 'create': True, 'value': then, 'acl': [mine], 'next_sequence': 1}]
     assert tree(server, '/app') == changed
-    assert alice.ask('POST', 'restore', path='/app', at=at, confirm=preview['preview']).status == 200
+    assert root.ask('POST', 'restore', path='/app', at=at, confirm=preview['preview']).status == 200
     assert tree(server, '/app') == before
     assert owner.create('/app/gone/job-', flags=w.SEQUENTIAL).endswith('0000000001')
     assert server.stop() == 0
 
 
 @pytest.mark.parametrize('change', ['set', 'replace', 'create', 'another'])
-def test_nothing_is_written_if_it_has_changed_since_the_preview(alice, owner, change):
+def test_nothing_is_written_if_it_has_changed_since_the_preview(root, owner, change):
     top = '/stale-' + change
     content.create_all(owner, [(top + name, b'then') for name in ('', '/changed', '/gone', '/same')])
     at = now(owner, top)
     owner.delete(top + '/gone')
     owner.set(top + '/changed', b'now')
-    preview = alice.ask('POST', 'restore', path=top, at=at).json['preview']
+    preview = root.ask('POST', 'restore', path=top, at=at).json['preview']
     if change == 'replace':  # with the same version and value
         owner.delete(top + '/changed')
         owner.create(top + '/changed')
@@ -122,61 +127,38 @@ def test_nothing_is_written_if_it_has_changed_since_the_preview(alice, owner, ch
         owner.create(top + '/gone', b'then')
     else:
         owner.set(top + ('/same' if change == 'another' else '/changed'), b'now')
-    before = tree(alice.server, top)
-    answer = alice.ask('POST', 'restore', path=top, at=at, confirm=preview)
+    before = tree(root.server, top)
+    answer = root.ask('POST', 'restore', path=top, at=at, confirm=preview)
     assert answer.status == 409 and 'has changed since the preview' in answer.json['error']
-    assert tree(alice.server, top) == before
+    assert tree(root.server, top) == before
 
 
-@pytest.mark.parametrize('closed', ['then', 'since', 'above'])
-def test_the_past_is_for_those_who_could_read_it_all_the_time(alice, owner, closed):
-    top = '/closed-' + closed
-    owner.create(top)
-    owner.create(top + '/box', acl=w.CREATOR_ACL if closed == 'then' else w.OPEN_ACL)
-    owner.create(top + '/box/hidden-name', b'x')
-    at = now(owner, top + '/box/hidden-name')
-    if closed != 'then':
-        owner.do(w.SET_ACL, w.set_acl(top + ('/box' if closed == 'since' else ''), w.CREATOR_ACL))
-    owner.delete(top + '/box/hidden-name')
-    for path in top + '/box', top:
-        owner.do(w.SET_ACL, w.set_acl(path, w.OPEN_ACL))
-    eve = Visitor(alice.server, 'eve:any')
-    answers = [bring_back(eve, top + below, at) for below in ('/box', '/box/hidden-name', '/box/never')]
-    assert {(answer.status, answer.text) for answer in answers} == {(403, answers[0].text)}
-    assert 'hidden-name' not in answers[0].text
-    assert bring_back(alice, top + '/box/never', at).status == 404
-    assert bring_back(alice, top + '/box', at).status == 200
-    assert owner.get(top + '/box/hidden-name') == b'x'
-
-
-def test_the_writes_are_the_visitors(alice, owner):
-    owner.create('/readable', b'then', [*w.CREATOR_ACL, *w.READ_ACL])
+def test_only_the_superuser_restores(alice, owner, root):
+    owner.create('/readable', b'then')
     at = now(owner, '/readable')
     owner.set('/readable', b'now')
-    assert bring_back(Visitor(alice.server), '/readable', at).status == 401
-    answer = bring_back(Visitor(alice.server, 'eve:any'), '/readable', at)
-    assert answer.status == 403 and "cannot write '/readable'" in answer.text and 'nothing was written' in answer.text
-    assert bring_back(alice, '/readable', at).json['transactions'] == 1
+    assert [bring_back(one, '/readable', at).status for one in (Visitor(alice.server), alice)] == [401, 403]
+    assert bring_back(root, '/readable', at).json['transactions'] == 1
     assert owner.get('/readable') == b'then'
 
 
 @pytest.mark.parametrize('at, status', [('', 400), ('10', 400), ('0x7fffffffffff', 400), ('2020-01-01', 410),
                                         ('now', 200)])
-def test_a_moment_is_a_zxid_or_a_time_that_the_logs_have(alice, at, status):
-    assert alice.ask('POST', 'restore', path='/config', at=at).status == status
+def test_a_moment_is_a_zxid_or_a_time_that_the_logs_have(root, at, status):
+    assert root.ask('POST', 'restore', path='/config', at=at).status == status
 
 
 def test_a_subtree_above_the_limit_is_refused_and_its_parts_are_not(ours):
     server = alone(ours, {'memoryLimitInMb': '256'})
-    client, alice = Client(server), Visitor(server, 'alice:wonder')
+    client, root = Client(server), Visitor(server, SUPER_AUTH.decode())
     client.create('/app')
     for number in range(5):
         client.create('/app/%d' % number, b'x' * 600000)
     at = now(client, '/app/4')
     client.delete('/app/4')
-    answer = bring_back(alice, '/app', at)
+    answer = bring_back(root, '/app', at)
     assert answer.status == 413 and 'restore-subtree' in answer.text
-    assert bring_back(alice, '/app/4', at).status == 200
+    assert bring_back(root, '/app/4', at).status == 200
     assert client.get('/app/4') == b'x' * 600000
 
 
@@ -190,10 +172,10 @@ def test_a_subtree_comes_back_from_the_archive_in_several_transactions(ours, fol
     client.do_all(w.DELETE, [w.path_version(path) for path, _ in reversed(nodes)])
     write_many(client, 20000)
     write_until(client, lambda: not log.exists(), 'the purge of the first log', 10)
-    alice = Visitor(server, 'alice:wonder')
-    first = alice.ask('GET', 'history', path='/app/n0000').json['changes'][0]
+    root = Visitor(server, SUPER_AUTH.decode())
+    first = root.ask('GET', 'history', path='/app/n0000').json['changes'][0]
     assert base64.b64decode(first['data']) == nodes[1][1]
-    assert bring_back(alice, '/app', at).json['transactions'] > 1
+    assert bring_back(root, '/app', at).json['transactions'] > 1
     assert tree(server, '/app') == before
 
 
@@ -209,12 +191,11 @@ def test_an_observer_with_local_sessions_brings_back_right_after_an_election(our
     client.delete('/app')
     ensemble.leader().kill()
     ensemble.settle()
-    alice = Visitor(observer, 'alice:wonder')
-    assert bring_back(alice, '/app', at).status == 200
-    changes = alice.ask('GET', 'history', path='/app').json['changes']
     root = Visitor(observer, SUPER_AUTH.decode())
+    assert bring_back(root, '/app', at).status == 200
+    changes = root.ask('GET', 'history', path='/app').json['changes']
     writers = root.ask('GET', 'writers', changes=','.join('%(session)s@%(zxid)s' % one for one in changes)).json
-    assert [one['identity'] for one in writers['writers']] == ['digest:bob', 'digest:bob', 'digest:alice']
+    assert [one['identity'] for one in writers['writers']] == ['digest:bob', 'digest:bob', 'digest:super']
 
 
 # ---- ACLs

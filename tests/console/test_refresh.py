@@ -294,6 +294,36 @@ def test_the_page_marks_requests_while_the_user_is_idle(browser, alone):
     assert any('idle' not in one for one in browser.requests()[count:])
 
 
+def test_one_stall_does_not_count_as_an_expensive_query(browser, alone):
+    """The page's clock jumps while one read is in flight, so the heartbeat notices nothing."""
+    open_as_super(browser, alone, 'locks/')
+    browser.find('main', 'Nobody holds')
+    browser.driver.execute_script("""const send = fetch;
+        window.fetch = (to, options) => {
+            if (!/locks/.test(to)) return send(to, options);
+            window.fetch = send;
+            return send(to, options).then(async (response) => {
+                await response.clone().text();
+                skipTime(5000);
+                window.hasStalled = true;
+                return response;
+            });
+        };""")
+    browser.until(lambda: browser.skip(500) or browser.driver.execute_script('return window.hasStalled'), 'the stall')
+    assert any('locks' in requests_after(browser, 3000) for _ in range(12))  # ten times the stall would be 50 s
+
+
+@pytest.mark.parametrize('view', ['', 'settings'])
+def test_a_click_in_any_view_extends_the_login(browser, alone, view):
+    def idle_ms():
+        return browser.driver.execute_script('return fetch("/api/v1/me?idle").then((one) => one.json()).then((me) => me.idle_ms)')
+
+    open_as_super(browser, alone, view)
+    browser.find('#read-time', 'Read at')
+    browser.until(lambda: browser.skip(31000) or idle_ms() > 1000, 'the login to be idle')
+    browser.until(lambda: browser.click('#refresh') or idle_ms() < 1000, 'a click to extend the login')
+
+
 def test_idle_requests_do_not_extend_a_login(alone):
     visitor = Visitor(alone, 'alice:wonder')
 

@@ -10,6 +10,7 @@ from console import content
 from console.content import Visitor, url
 from harness import processes, wire as w
 from harness.client import Client
+from harness.ensemble import Ensemble
 from harness.network import free_port
 from harness.server import SUPER_AUTH, SUPER_DIGEST, Server
 from harness.web import ask, with_admin
@@ -184,3 +185,11 @@ def test_secrets_are_hidden_from_everyone(browser, ours, login):
                  *(str(ask(server, '/commands/' + name).json) for name in ('system_properties',
                                                                            'initial_configuration'))):
         assert 'hush' not in text and SUPER_DIGEST not in text
+
+
+def test_the_version_of_the_list_is_shown_and_the_option_for_process_lists_is_not(ours):
+    ensemble = Ensemble([ours] * 3, cfg={'reconfigEnabled': 'true'})
+    with_admin(ensemble[1]).props['sun.java.command'] = 'org.apache.zookeeper.server.quorum.QuorumPeerMain'
+    ensemble.start()
+    shown = {row['key']: row['value'] for row in ask(ensemble[1], '/api/v1/settings').json['settings']}
+    assert shown['version'] == '100000000' and '-Dsun.java.command' not in shown

@@ -89,16 +89,6 @@ def test_the_admin_port_needs_the_rules_below_the_path(shared):
     assert Visitor(shared, 'monitor:secret').ask('GET', 'znode', path='/kafka/a').json['rule'] == KAFKA
 
 
-def test_the_preview_of_a_restore_needs_the_rules_below_the_path(ours):
-    server = with_rules(web.with_admin(Server(ours, {'admin.console.write': 'true'})), '/apps/kafka cdrwa digest:kafka').start()
-    kafka = log_in(server, 'kafka')
-    kafka.create('/apps')
-    created = kafka.do(w.CREATE, w.create('/apps/kafka', b'value')).zxid
-    kafka.delete('/apps/kafka')
-    response = Visitor(server, 'eve:secret').ask('POST', 'restore', path='/apps', at=hex(created))
-    assert response.status == 403 and b'kafka' not in response.body
-
-
 def test_under_a_closed_root_a_client_still_finds_its_way(ours):
     server = start(ours, '/ none\n/apps/kafka cdrwa digest:kafka')
     Client(server).authenticate().create('/apps')

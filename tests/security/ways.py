@@ -210,6 +210,9 @@ def console_writes(person):
     yield person.console('znode?path=/vault/%d' % next(_numbers), 'POST', b'x') is not None
     path = person.server.owner.create('/vault/%d' % next(_numbers), acl=person.server.acl)
     yield person.console('acl?version=0&path=' + path, 'PUT', 'world:anyone:r') is not None
+
+
+def console_restores(person):
     yield person.console('restore?at=now&path=/vault', 'POST') is not None
 
 
@@ -260,6 +263,7 @@ def monitoring(person):
 # `restore` comes last: it ends the connections.
 WAYS = {'reads': reads, 'writes': writes, 'watches': watches, 'feed': feed, 'backup': backup,
         'four-letter words': words, 'console, reads': console_reads, 'console, writes': console_writes,
+        'console, restore': console_restores,
         'console, past': console_past, 'state': state, 'console, incidents': console_incidents,
         'four-letter words for monitoring': monitoring_words,
         'console, sessions': console_sessions, 'commands that list': commands, 'monitoring': monitoring,

@@ -1,6 +1,6 @@
 // all_sessions.js -- lists the sessions at all servers, for the view of sessions.
 import { h, number, plural, span } from "./dom.js";
-import { choice, clientCell, kickButton, shown, table } from "./survey.js";
+import { choice, clientCell, kickButton, kickNote, shown, table } from "./survey.js";
 
 const EVERY_MS = 10000; // every member visits all of its sessions
 const PAGE = 50;
@@ -18,9 +18,10 @@ export function openAll(card) {
         type: "search", class: "find", placeholder: "Part of an address, identity or session id", "aria-label": "Find a session at any server", spellcheck: "false",
         oninput: () => { clearTimeout(timer); timer = setTimeout(anew, 200); },
     });
-    const draw = ({ sessions, total, order }) => [
+    const draw = ({ sessions, total, order, missing }) => [
         h("p", { role: "status" }, plural(total, "session"), total > sessions.length ? `; the first ${number(sessions.length)} are shown.` : "."),
-        table("Sessions at all servers", [["Client", clientCell],
+        kickNote(),
+        table("Sessions at all servers", [["Client", (row) => clientCell(row, missing)],
             ...Object.entries(columns).map(([name, [head, key, format]]) => [head, (row) => (row[key] === null ? "–" : format(row[key])), name === order ? "number chosen" : "number wide"]),
             ["", (row) => kickButton(row), "action"]], sessions),
         total > sessions.length && limit < ROWS_MAX

@@ -1,12 +1,16 @@
 // api.js -- sends every request of the page, each with a timeout, and knows who is logged in.
 
-/** What `me` said last: {login, token, certificate, writes, refusal, schemes, identities}. `ended` is the name of
- * a login that has ended by itself. */
-export let me = { login: null, token: null, certificate: null, writes: false, refusal: null, schemes: ["digest"], identities: [] };
+/** What `me` said last; docs/developing/client-protocol.md has its members. `ended` is the name of a login that has
+ * ended by itself. */
+export let me = {
+    login: null, token: null, certificate: null, refusal: null, schemes: ["digest"], identities: [],
+    denials: { write: "log in to make changes", superuser: "only the superuser may do this" },
+};
 
 export const TIMEOUT_MS = 15000; // longer than the server waits for a request of its own client session
 export const SCAN_TIMEOUT_MS = 300000; // for requests that read logs or snapshots
 export const IDLE_MS = 30000; // without input for this long, requests no longer extend the login
+export const STREAMS_MAX = 4; // of all tabs: a browser has only six connections to a server
 
 /** A response that is an error, or no complete response (status 0). */
 export class Refusal extends Error {
@@ -91,6 +95,14 @@ export const post = (name, query, body, options) => write("POST", name, query, b
 export const put = (name, query, body) => write("PUT", name, query, body);
 export const remove = (name, query) => write("DELETE", name, query);
 
+/** The Markdown of the manual's page NAME. */
+export async function manual(name, signal) {
+    const response = await fetch("/console/manual/" + encodeURIComponent(name), { signal: AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]) })
+        .catch(() => { throw noResponse(); });
+    if (!response.ok) throw new Refusal(response.status, `the manual has no page ${name}`);
+    return response.text();
+}
+
 /** The query of a write that applies only to ZNODE as it was read. FIELD names the version that must be the same. */
 export function unchanged({ path, stat }, field = "version") {
     return { path, version: String(stat[field]), czxid: stat.czxid };
@@ -101,8 +113,32 @@ export function onWrite(listener) {
     writeListeners.push(listener);
 }
 
+/** Tell the other tabs that this one opens a stream, and call YIELD when STREAMS_MAX newer ones are open. Returns a
+ * function that tells them of its end. */
+function announceStream(yieldToNewer) {
+    const tabs = new BroadcastChannel("streams");
+    const id = Math.random();
+    const newer = new Set();
+    const listening = new AbortController();
+    const withdraw = () => {
+        if (listening.signal.aborted) return;
+        listening.abort();
+        tabs.postMessage({ id, isOpen: false });
+        tabs.close();
+    };
+    tabs.addEventListener("message", ({ data }) => {
+        if (data.isOpen) newer.add(data.id);
+        else newer.delete(data.id);
+        if (newer.size >= STREAMS_MAX) yieldToNewer();
+    });
+    window.addEventListener("pagehide", withdraw, { signal: listening.signal });
+    tabs.postMessage({ id, isOpen: true });
+    return withdraw;
+}
+
 /** Open a stream of Server-Sent Events, and resolve when it is open. EVENTS has a listener for the JSON of each type.
- * SIGNAL closes the stream. If it ends otherwise, ENDED(refusal) is called; it never reconnects by itself. */
+ * SIGNAL closes the stream. If it ends otherwise, ENDED(refusal) is called; it never reconnects by itself. The status
+ * is 429 if it has made room for newer tabs. */
 export function stream(name, query, events, { signal, ended }) {
     return new Promise((resolve, reject) => {
         const source = new EventSource(addressOf(name, query));
@@ -110,11 +146,14 @@ export function stream(name, query, events, { signal, ended }) {
         const close = () => {
             clearTimeout(timer);
             source.close();
+            withdraw();
         };
-        const end = () => {
+        const endWith = (refusal) => {
             close();
-            report(new Refusal(0, "the stream of changes is interrupted"));
+            report(refusal);
         };
+        const end = () => endWith(new Refusal(0, "the stream of changes is interrupted"));
+        const withdraw = announceStream(() => endWith(new Refusal(429, `${STREAMS_MAX} newer tabs follow changes; press Refresh to follow them here`)));
         const timer = setTimeout(end, TIMEOUT_MS);
         source.addEventListener("open", () => {
             clearTimeout(timer);
@@ -162,9 +201,4 @@ export async function loginByCertificate() {
 export async function logout() {
     await send("POST", "logout");
     become(await get("me"));
-}
-
-/** May this browser change znodes now? */
-export function mayWrite() {
-    return me.writes && me.token !== null;
 }

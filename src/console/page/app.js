@@ -1,5 +1,5 @@
 // app.js -- shows the view that the address names, who is logged in, and the server's role.
-import { h, markFocus } from "./dom.js";
+import { h, markFocus, viewLink } from "./dom.js";
 import * as api from "./api.js";
 import * as loader from "./loader.js";
 import * as overview from "./overview.js";
@@ -11,10 +11,11 @@ import * as locks from "./locks.js";
 import * as sessions from "./sessions.js";
 import * as changes from "./changes.js";
 import * as settings from "./settings.js";
+import * as manual from "./manual.js";
 import { endedNotice, openForm, openLogin, sentence } from "./dialogs.js";
 
-const views = { overview, tree, history, top, sizes, locks, sessions, changes, settings };
-const titles = { overview: "Overview", tree: "Tree", history: "History", top: "Top", sizes: "Sizes", locks: "Locks", sessions: "Sessions", changes: "Changes", settings: "Settings" };
+const views = { overview, tree, history, top, sizes, locks, sessions, changes, settings, manual };
+const titles = { overview: "Overview", tree: "Tree", history: "History", top: "Top", sizes: "Sizes", locks: "Locks", sessions: "Sessions", changes: "Changes", settings: "Settings", manual: "Manual" };
 const main = document.getElementById("main");
 let current = null;
 
@@ -34,6 +35,7 @@ function show() {
     for (const link of document.querySelectorAll("nav a"))
         if (link.dataset.view === view) link.setAttribute("aria-current", "page");
         else link.removeAttribute("aria-current");
+    document.querySelector(`nav a[data-keeps-path][data-view=${view}]`)?.setAttribute("href", viewLink(view, path));
     document.title = `${view === "tree" ? path : titles[view]} · Paddock`;
     if (current && current.name === view) {
         current.view.move?.(path);

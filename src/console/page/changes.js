@@ -2,7 +2,7 @@
 //
 // A user who may read the change feed gets every change, because the feed resumes from the last zxid. Other users get
 // the events of a watch. Wherever following begins anew, a row marks the gap.
-import { h, pathForm, plural, treeLink, zonedClock } from "./dom.js";
+import { h, exactClock, fill, pathForm, plural, treeLink } from "./dom.js";
 import * as api from "./api.js";
 import * as loader from "./loader.js";
 import { sentence } from "./dialogs.js";
@@ -28,7 +28,7 @@ class Log {
     }
 
     #insert(kind, time, word, text) {
-        this.rows.prepend(h("li", { class: kind }, h("time", {}, zonedClock(time)), h("span", { class: "tag" }, word), text));
+        this.rows.prepend(h("li", { class: kind }, h("time", {}, exactClock(time)), h("span", { class: "tag" }, word), text));
         for (let row = this.rows.lastChild; row && this.rows.children.length > ROWS_MAX + Math.min(this.gaps, ROWS_MAX);) {
             const newer = row.previousSibling;
             if (row.className !== "gap" || this.gaps > ROWS_MAX) row.remove();
@@ -99,6 +99,7 @@ async function readFeed(get, log) {
 export function open(main, path) {
     const { form, input } = pathForm("changes", "Follow");
     const state = h("p", { role: "status" });
+    const scope = h("p", { class: "partial faint" });
     const list = h("div", {});
     let source = null;
     let outage = null; // keeps the view stale until another source follows
@@ -106,16 +107,22 @@ export function open(main, path) {
         outage = null;
         state.textContent = log.describe();
     };
-    main.append(h("h1", {}, "Changes as they happen"), h("section", { class: "card" }, form, state, list));
+    main.append(h("h1", {}, "Changes as they happen"), h("section", { class: "card" }, form, state, scope, list));
 
-    function use(options) {
+    /** OMITTED is what this way of following leaves out for a user who is not the superuser. */
+    function use(omitted, options) {
+        const showAll = () => {
+            const note = sentence(`This list leaves out ${omitted}. To see all changes, ${api.me.superuser_help}`);
+            fill(scope, [omitted, api.me.superuser], () => (api.me.superuser ? [] : note));
+            show();
+        };
         source?.close();
-        source = Object.assign(loader.source({ show, ...options }), outage);
+        source = Object.assign(loader.source({ show: showAll, ...options }), outage);
         source.reload();
     }
 
     function useFeed() {
-        use({
+        use("znodes that you may not read", {
             everyMs: FEED_EVERY_MS, read: ({ get }) => readFeed(get, log),
             fail: (refusal) => (refusal.isTransient ? state.replaceChildren(sentence(refusal.message)) : useWatch()),
         });
@@ -130,10 +137,13 @@ export function open(main, path) {
         };
         const ended = (failure) => {
             outage = { failure, readAt: (source.readAt = Date.now()) };
+            source.isPaused = failure.status === 429; // a retry would displace another tab
             source.interrupt(failure);
+            log.markGap(source.isPaused ? "newer tabs follow changes" : "the page could not follow them for a while");
+            state.textContent = log.describe();
         };
         let hasOpened = false;
-        use({
+        use("changes of ACLs, and znodes that you may not read", {
             isLive: true,
             read: async ({ get, signal }) => {
                 if (hasOpened || api.me.token !== token) {

@@ -5,6 +5,14 @@ import * as api from "./api.js";
 const mainDialog = document.getElementById("dialog");
 const loginDialog = document.getElementById("login-dialog"); // opens above the other one, which keeps its text
 let restoreFocus = () => {}; // a refresh may replace the button that opened the dialog
+let reasonToStay = () => null; // why the main dialog must not be dismissed now
+
+/** True if the main dialog must stay open; it then shows why. */
+function insists() {
+    const reason = reasonToStay();
+    if (reason !== null) mainDialog.querySelector(".staying").textContent = reason;
+    return reason !== null;
+}
 
 /** A notice with a button to log in. The style sheet shows it only while a login has ended. */
 export function endedNotice() {
@@ -13,28 +21,44 @@ export function endedNotice() {
 }
 
 /** Open a dialog with a form. SUBMIT(form data) may throw: its message is shown, and the dialog stays. It stays too
- * if SUBMIT has opened another one. Returns its button. */
-export function openForm(title, fields, button, submit, { danger = false, wide = false, dialog = mainDialog } = {}) {
+ * if SUBMIT has opened another one. Only Cancel discards typed text, and nothing closes the dialog while a change is
+ * being sent, unless SUBMIT ONLY_READS. Returns its button. */
+export function openForm(title, fields, button, submit, { danger = false, wide = false, onlyReads = false, dialog = mainDialog } = {}) {
     const error = h("p", { class: "error", role: "alert" });
+    const staying = h("p", { class: "note staying", role: "alert" });
     const action = h("button", { type: "submit", class: danger ? "danger" : "main" }, button);
+    const cancel = h("button", { type: "button", onclick: () => close() }, "Cancel");
+    let isEdited = false;
+    const close = () => {
+        isEdited = cancel.disabled = false;
+        dialog.close();
+    };
     const form = h("form", {
         method: "dialog", autocomplete: "off",
+        oninput: (event) => { isEdited ||= event.target.type !== "radio"; },
         onsubmit: async (event) => {
             event.preventDefault();
-            error.textContent = "";
+            error.textContent = staying.textContent = "";
             action.disabled = true;
+            cancel.disabled = !onlyReads;
             try {
                 await submit(new FormData(form));
-                if (form.isConnected) dialog.close();
+                if (form.isConnected) close();
             } catch (refusal) {
                 error.replaceChildren(sentence(refusal.message));
             }
-            action.disabled = false;
+            staying.textContent = "";
+            action.disabled = cancel.disabled = false;
             if (dialog.open && form.isConnected && document.activeElement === document.body)
                 (form.querySelector("textarea, input") ?? action.previousSibling ?? action).focus();
+            if (error.hasChildNodes()) error.scrollIntoView({ block: "nearest" });
         },
-    }, h("h2", { id: dialog.id + "-title" }, title), dialog === mainDialog && endedNotice(), fields, error,
-    h("div", { class: "buttons" }, button === "Close" ? null : h("button", { type: "button", onclick: () => dialog.close() }, "Cancel"), action));
+    }, h("h2", { id: dialog.id + "-title" }, title), dialog === mainDialog && endedNotice(), fields, error, staying,
+    h("div", { class: "buttons" }, button === "Close" ? null : cancel, action));
+    if (dialog === mainDialog) reasonToStay = () => {
+        if (cancel.disabled) return "The change is being sent, and can no longer be stopped.";
+        return isEdited ? "Your input is not saved. Press Cancel to discard it." : null;
+    };
     dialog.replaceChildren(form);
     dialog.classList.toggle("broad", wide);
     if (!dialog.open) {
@@ -46,8 +70,17 @@ export function openForm(title, fields, button, submit, { danger = false, wide =
     return action;
 }
 
-window.addEventListener("hashchange", () => mainDialog.close());
+window.addEventListener("hashchange", () => {
+    if (!insists()) mainDialog.close();
+});
+window.addEventListener("beforeunload", (event) => {
+    if (insists()) event.preventDefault();
+});
+mainDialog.addEventListener("cancel", (event) => {
+    if (insists()) event.preventDefault();
+});
 mainDialog.addEventListener("close", () => {
+    if (!mainDialog.open && insists()) mainDialog.showModal(); // a browser does not let the page ignore a second Escape
     if (mainDialog.open) return;
     if (mainDialog.contains(document.activeElement)) document.activeElement.blur();
     restoreFocus();
@@ -68,6 +101,19 @@ export function field(label, input, hint) {
     return h("label", { class: "field" }, h("span", {}, label), input, hint ? h("small", {}, hint) : null);
 }
 
+/** A button for a change that needs RIGHT, which is "write" or "superuser". Without that it is disabled, and the view
+ * shows `denialNote`. */
+export function changeButton(right, text, onclick, props = {}) {
+    const denial = api.me.denials[right];
+    return h("button", { ...props, type: "button", onclick, disabled: denial !== null, title: denial && sentence(denial).textContent }, text);
+}
+
+/** Why the buttons that need RIGHT are disabled, and the way on; null if they are not. WHAT names them. */
+export function denialNote(right, what) {
+    const denial = api.me.denials[right];
+    return denial && h("p", { class: "denial faint" }, sentence(`${what} is disabled: ${denial}`));
+}
+
 const schemes = {
     digest: ["Digest", "A user name and password, as for addauth digest. ACLs determine what this user may do."],
     sasl: ["SASL", "A user from the server's JAAS file."],
@@ -84,6 +130,7 @@ export function openLogin() {
     openForm("Log in", [
         field("Name", h("input", { name: "name", required: true, autocomplete: "username", spellcheck: "false", autocapitalize: "none" })),
         password,
+        api.me.superuser_help ? h("p", { class: "faint" }, sentence(`To act as the superuser, ${api.me.superuser_help}`)) : null,
         offered.length < 2 ? null : offered.map((scheme) => h("label", { class: "check" }, h("input", {
             type: "radio", name: "scheme", value: scheme, checked: scheme === first,
             onchange: () => { password.querySelector("small").textContent = schemes[scheme][1]; },
@@ -93,5 +140,5 @@ export function openLogin() {
             onclick: () => api.loginByCertificate().then(() => loginDialog.close(),
                 (failure) => loginDialog.querySelector(".error")?.replaceChildren(sentence(failure.message))),
         }, "Use the certificate ", certificate)) : null,
-    ], "Log in", (data) => api.login(data.get("scheme") || first, data.get("name"), data.get("password")), { dialog: loginDialog });
+    ], "Log in", (data) => api.login(data.get("scheme") || first, data.get("name"), data.get("password")), { dialog: loginDialog, onlyReads: true });
 }

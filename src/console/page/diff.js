@@ -110,6 +110,8 @@ export function diffLines(a, b, linesMax) {
 export function diff(before, after, linesMax = 14) {
     const values = [before, after].map((value) => (value === undefined ? null : decode(value || "")));
     if (before === after) return h("p", { class: "by" }, "The value is the same.");
+    if (before === null && after === "") return h("p", { class: "by" }, "No data (null) becomes an empty value.");
+    if (before === "" && after === null) return h("p", { class: "by" }, "An empty value becomes no data (null).");
     if (values.every((value) => value === null || value.length === 0)) return null;
     const [a, b] = linesOf(values);
     if (a.length === b.length && common(a, b)[0] === a.length) return h("p", { class: "by" }, `They differ after their first ${bytes(SHOWN_MAX)}.`);

@@ -106,16 +106,25 @@ export function clock(ms) {
 
 const two = (n) => String(n).padStart(2, "0");
 
-/** The time of day with the browser's zone: "14:03:07 +08:00". */
-export function zonedClock(ms) {
+function zoneAt(ms) {
     const east = -new Date(ms).getTimezoneOffset();
-    return `${clock(ms)} ${east < 0 ? "-" : "+"}${two(Math.floor(Math.abs(east) / 60))}:${two(Math.abs(east) % 60)}`;
+    return `${east < 0 ? "-" : "+"}${two(Math.floor(Math.abs(east) / 60))}:${two(Math.abs(east) % 60)}`;
 }
 
-/** Date and time with the browser's zone, in a form that the server and zktool read. */
+/** The time of day with the browser's zone: "14:03:07 +08:00". */
+export function zonedClock(ms) {
+    return `${clock(ms)} ${zoneAt(ms)}`;
+}
+
+/** The same with milliseconds, so that a restore to the time of a change includes that change. */
+export function exactClock(ms) {
+    return `${clock(ms)}.${String(new Date(ms).getMilliseconds()).padStart(3, "0")} ${zoneAt(ms)}`;
+}
+
+/** Date and exact time, in a form that the server and zktool read. */
 export function date(ms) {
     const at = new Date(ms);
-    return `${at.getFullYear()}-${two(at.getMonth() + 1)}-${two(at.getDate())} ${zonedClock(ms)}`;
+    return `${at.getFullYear()}-${two(at.getMonth() + 1)}-${two(at.getDate())} ${exactClock(ms)}`;
 }
 
 export function plural(count, one, many) {
@@ -133,7 +142,7 @@ export function endpoint(host, port) {
 export function withCode(text) {
     return (text || "").split(/(\/\S*|`[^`]+`|\b[a-z-]+\.md\b)/).map((part, index) => {
         if (index % 2 === 0 || part.startsWith("/")) return part;
-        return part.startsWith("`") ? h("code", {}, part.slice(1, -1)) : h("a", { href: "/console/manual/" + part, target: "_blank" }, part);
+        return part.startsWith("`") ? h("code", {}, part.slice(1, -1)) : h("a", { href: "#/manual/" + part, target: "_blank" }, part);
     });
 }
 

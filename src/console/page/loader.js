@@ -13,7 +13,7 @@ export const TICK_MS = 250;
 export const HEARTBEAT_MS = 2000;
 export const HEARTBEAT_TIMEOUT_MS = 6000;
 const RETRY_MS = 2000;
-const PAUSE_FACTOR = 10; // a source pauses this many times as long as its last read took
+const PAUSE_FACTOR = 10; // a source pauses this many times as long as a read takes
 const PAUSE_MS_MAX = 60000;
 export const OVERDUE_MS = 6000; // data is stale when its refresh is this late
 const AIMING_MS = 1500; // rows stay in place this long after the pointer has moved over a link or button
@@ -31,6 +31,7 @@ class Source {
     failure = null; // why the last read had no usable response
     isReading = false;
     isPaused = false;
+    lastReadMs = 0; // how long the last read took
     #controller = null;
 
     constructor(options) {
@@ -87,7 +88,9 @@ class Source {
         if (signal.aborted) return;
         const isRejected = error instanceof api.Refusal && !error.isTransient && fail !== undefined;
         const now = performance.now();
-        const backoffMs = this === heartbeat ? 0 : Math.min(factor * (now - started), PAUSE_MS_MAX);
+        const costMs = Math.min(now - started, this.lastReadMs); // one slow read is a stall of the server, not a cost
+        const backoffMs = this === heartbeat ? 0 : Math.min(factor * costMs, PAUSE_MS_MAX);
+        this.lastReadMs = now - started;
         this.isReading = false;
         if (error !== null && !isRejected) {
             this.failure = error;
@@ -131,9 +134,10 @@ export function start({ read, show }) {
     heartbeat = new Source({
         read, everyMs: HEARTBEAT_MS, timeoutMs: HEARTBEAT_TIMEOUT_MS,
         show: (data) => {
-            if (heartbeat.failure) // the server is back, and a stream may have died unnoticed
-                for (const one of sources)
-                    if (one.dueAt < Infinity || one.options.isLive) one.dueAt = Math.min(one.dueAt, performance.now());
+            for (const one of heartbeat.failure ? sources : []) { // the server is back, and a stream may have died unnoticed
+                one.lastReadMs = 0;
+                if (one.dueAt < Infinity || one.options.isLive) one.dueAt = Math.min(one.dueAt, performance.now());
+            }
             show(data);
         },
     });
@@ -182,11 +186,12 @@ function showState() {
     const isOverdue = (one) => one.readAt !== null && !isHeld(one) && performance.now() - one.dueAt > OVERDUE_MS;
     const isStale = times.length > 0 && (Boolean(failure) || [heartbeat, ...sources].some(isOverdue));
     const age = Date.now() - readAt;
+    const isRetried = !shown.some((one) => one.failure === failure && one.isPaused);
 
     setText(readTime, times.length === 0 ? (failure ? "No data" : "Reading …")
         : `${isStale ? "Stale: read" : shown.some(isHeld) ? "Paused: read" : "Read"} at ${zonedClock(readAt)}`
             + (isStale || age >= 15000 ? `, ${span(age)} ago` : ""));
-    setText(trouble, failure ? `${isStale ? "The data below is stale" : "No data"}: ${failure.message}. Retrying …` : "");
+    setText(trouble, failure ? `${isStale ? "The data below is stale" : "No data"}: ${failure.message}.${isRetried ? " Retrying …" : ""}` : "");
     trouble.hidden = !failure;
     document.body.classList.toggle("stale", isStale);
 }

@@ -36,7 +36,7 @@ function memberRow(member) {
     if (member.unknown)
         return h("tr", {}, name, h("td", { colspan: 5 }, h("span", { class: "state" }, "unknown"), h("small", {}, withCode(member.why))));
     if (!member.answers)
-        return h("tr", { class: "bad" }, name, h("td", { colspan: 5 }, h("span", { class: "state bad" }, "does not respond"), h("small", {}, withCode(member.why))));
+        return h("tr", { class: "bad" }, name, h("td", { colspan: 5 }, h("span", { class: "state bad" }, member.running ? "does not serve" : "does not respond"), h("small", {}, withCode(member.why))));
     return h("tr", { class: member.mode === "leader" ? "leader" : null }, name,
         h("td", {}, h("span", { class: member.mode === "leader" ? "state leads" : "state" }, member.mode === "leader" ? "leads" : member.mode),
             member.voter ? null : h("small", {}, "no vote"), member.drained ? h("small", {}, "drained") : null),

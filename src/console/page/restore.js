@@ -20,7 +20,7 @@ function prepare(title, work) {
         } finally {
             state.textContent = "";
         }
-    }).click();
+    }, { onlyReads: true }).click();
 }
 
 // ---- one value ----
@@ -31,12 +31,12 @@ export function restoreValue(path, data, done) {
     prepare(title, async (isWanted) => {
         const znode = await api.get("znode", { path });
         if (!isWanted()) return;
-        if ((znode.data || "") === (data || "")) {
+        if (znode.data === data) {
             tell(title, "It has this value.");
             return;
         }
         openForm(title, [h("p", {}, `Version ${znode.stat.version} would change like this:`), diff(znode.data, data, 200)], "Restore", async () => {
-            await api.put("znode", api.unchanged(znode), decode(data || ""));
+            await api.put("znode", { ...api.unchanged(znode), null: data === null ? "1" : "" }, decode(data ?? ""));
             done(`The value of ${path} was restored.`);
         }, { wide: true });
     });
@@ -65,10 +65,19 @@ function item(change) {
         change.next_sequence === undefined ? null : h("p", { class: "by" }, `Its next sequential child gets the number ${change.next_sequence}.`));
 }
 
+/** The changes of PREVIEW that it has no details of. */
+function otherItems({ total, changes, other_paths: paths }) {
+    const left = total - changes.length;
+    if (left === 0) return null;
+    return h("li", {}, h("details", {}, h("summary", {}, `and ${number(left)} more`),
+        h("pre", { class: "value" }, paths.join("\n"), left > paths.length ? `\nand ${number(left - paths.length)} that are not named` : null)));
+}
+
+const whenOf = (scope, preview) => scope.when ?? (preview.time ? `at ${date(preview.time)}` : "after that transaction");
 const scopeOf = ({ path, only }) => (only ? `only ${path}` : `${path} and all below it`);
 
 function summary(scope, preview) {
-    return [h("p", { class: "name" }, `Restores ${scopeOf(scope)} to its state ${scope.when ?? (preview.time ? `at ${date(preview.time)}` : "after that transaction")}.`),
+    return [h("p", { class: "name" }, `Restores ${scopeOf(scope)} to its state ${whenOf(scope, preview)}.`),
         h("p", {}, `As of zxid ${preview.at}: ${number(preview.missing)} to create, ${number(preview.other_data)} with other data, `
         + `${number(preview.other_acl)} with another ACL. Newer znodes are kept.`,
     preview.ephemerals > 0 ? ` ${plural(preview.ephemerals, "ephemeral znode is", "ephemeral znodes are")} not restored.` : null),
@@ -85,12 +94,11 @@ async function showPreview(scope, at, done, isWanted) {
         tell(title, "It is as it was then, apart from ephemeral znodes and newer ones.");
         return;
     }
-    const again = h("button", { type: "button", hidden: true, onclick: () => restoreSubtree(scope, preview.at, done) }, "Preview again");
-    const left = preview.total - preview.changes.length;
+    const again = h("button", { type: "button", hidden: true, onclick: () => restoreSubtree({ ...scope, when: whenOf(scope, preview) }, preview.at, done) }, "Preview again");
     const partial = preview.before_deletion ? h("p", { class: "note" }, "That time lies inside a deletion, so some znodes were already gone. ",
         h("button", { type: "button", onclick: () => restoreSubtree({ ...scope, when: "before that deletion" }, preview.before_deletion, done) }, "Preview the state before it")) : null;
     openForm(title, [summary(scope, preview), partial, h("ol", { class: "past", tabindex: "0", "aria-label": "What would change" }, preview.changes.map(item),
-        left > 0 ? h("li", { class: "empty" }, `and ${number(left)} more`) : null), again], "Restore", async () => {
+        otherItems(preview)), again], "Restore", async () => {
         try {
             await api.post("restore", { ...query, at: preview.at, confirm: preview.preview }, undefined, { timeoutMs: api.SCAN_TIMEOUT_MS });
         } catch (refusal) {
@@ -125,5 +133,5 @@ export function restoreMoment(scope, done) {
     const input = h("input", { name: "at", required: true, spellcheck: "false", autocapitalize: "none" });
     openForm(["Restore ", short(scope.path)], field("Point in time", input,
         `Such as -10m, a zxid, or ${date(Date.now())}. A time without a zone is in that of this browser. Nothing is written before a preview.`),
-    "Preview", (data) => showPreview(scope, withZone(data.get("at").trim()), done, () => input.closest("dialog")?.open));
+    "Preview", (data) => showPreview(scope, withZone(data.get("at").trim()), done, () => input.closest("dialog")?.open), { onlyReads: true });
 }

@@ -1,7 +1,7 @@
 // sessions.js -- lists the sessions at all servers and the connections of this one, and shows what a session holds.
 import { h, endpoint, number, span, milliseconds, plural, treeLink, watched } from "./dom.js";
 import { openAll } from "./all_sessions.js";
-import { kickButton, shown } from "./survey.js";
+import { kickButton, kickNote, shown } from "./survey.js";
 
 const EVERY_MS = 5000;
 
@@ -22,7 +22,7 @@ function paths(list, more, kinds = []) {
 
 function sessionPart(session) {
     if (!session.known) return h("p", { class: "error" }, "This server knows no such session. It has expired, was closed, or is a local session of another server.");
-    return [h("div", {}, kickButton({ session: session.session })), h("h3", {}, "Ephemerals"), paths(session.ephemerals, session.more_ephemerals), h("h3", {}, "Watches"),
+    return [h("div", {}, kickButton({ session: session.session }), kickNote()), h("h3", {}, "Ephemerals"), paths(session.ephemerals, session.more_ephemerals), h("h3", {}, "Watches"),
         session.here ? paths(session.watches, session.more_watches, session.watch_kinds) : h("p", { class: "empty" }, "The session is not connected to this server, so its watches are not shown.")];
 }
 

@@ -11,7 +11,7 @@ function subtree(row) {
         row.mostly && row.mostly !== row.path ? h("small", {}, "mostly ", pathLink(row.mostly, "sizes")) : null];
 }
 
-function draw(du, by) {
+function draw({ by, ...du }) {
     const columns = Object.entries(measures).map(([name, [head, key, format]]) => (name === by
         ? [head, (row) => share(format(row[key]), row[key], du[key]), "number sorted"] : [head, (row) => format(row[key]), "number wide"]));
     const rows = [...du.subtrees, ...(du.others.subtrees > 0 ? [du.others] : [])];
@@ -28,6 +28,7 @@ export function open(main, path) {
     main.append(h("h1", {}, "Sizes"), h("section", { class: "card" }, form, h("div", { class: "controls" }, by), content));
     input.value = path;
     // Counting visits every znode of the subtree, so only the user repeats it.
-    const source = shown(content, ({ get }) => get("du", { path, by: by.value }), (du) => draw(du, by.value), { timeoutMs: api.SCAN_TIMEOUT_MS });
+    const read = async ({ get }) => ({ by: by.value, ...await get("du", { path, by: by.value }) });
+    const source = shown(content, read, draw, { timeoutMs: api.SCAN_TIMEOUT_MS });
     return { move: (next) => { input.value = path = next; source.restart(); } };
 }

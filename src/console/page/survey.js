@@ -2,7 +2,7 @@
 import { h, endpoint, fill, plural, short } from "./dom.js";
 import * as api from "./api.js";
 import * as loader from "./loader.js";
-import { openForm, openLogin, sentence } from "./dialogs.js";
+import { changeButton, denialNote, openForm, openLogin, sentence } from "./dialogs.js";
 
 /** Start and return a source (loader.js) that shows in ELEMENT what DRAW makes of the result of READ. OPTIONS are
  * further options of the source. */
@@ -10,7 +10,7 @@ export function shown(element, read, draw, options) {
     const source = loader.source({
         ...options, element, read,
         hasWaited: (answer) => answer.missing?.length > 0,
-        show: (answer) => fill(element, [answer, api.mayWrite()], () => [missingNote(answer.missing), draw(answer)]),
+        show: (answer) => fill(element, [answer, api.me.denials], () => [missingNote(answer.missing), draw(answer)]),
         fail: (refusal) => fill(element, [refusal.message, refusal.status], () => [h("p", { class: "error", role: "alert" }, sentence(refusal.message)),
             [401, 403].includes(refusal.status) ? h("button", { type: "button", class: "main", onclick: openLogin }, "Log in") : null]),
         clear: () => fill(element, null, () => h("p", { class: "empty" }, "Asking …")),
@@ -51,9 +51,10 @@ export function share(text, part, whole) {
     return [h("b", {}, text), h("span", { class: "share", "aria-hidden": "true" }, bar)];
 }
 
-/** Address and identity of CLIENT, and below them its session and server. */
-export function clientCell(client) {
-    return [client.address ? endpoint(client.address, client.port) : h("span", { class: "faint" }, client.session ? "not connected" : "no session"),
+/** Address and identity of CLIENT, and below them its session and server. It may be connected to one of the MISSING servers. */
+export function clientCell(client, missing = []) {
+    const unlisted = missing.length > 0 ? "address unknown" : "not connected";
+    return [client.address ? endpoint(client.address, client.port) : h("span", { class: "faint" }, client.session ? unlisted : "no session"),
         client.identity ? [" ", h("span", { class: "identity" }, short(client.identity, 40))] : null,
         h("small", {}, client.session ? h("a", { href: `#/sessions/${client.session}` }, client.session) : client.address ? "closed connections" : null,
             client.server === null ? null : ` at server ${client.server}`)];
@@ -77,5 +78,7 @@ export function kickButton(client) {
         const failure = outcome(await api.post("kick", { id: client.session, close: data.get("close") }));
         if (failure) throw new Error(failure);
     }, { danger: true });
-    return api.mayWrite() && client.session ? h("button", { type: "button", class: "danger", "aria-label": `Kick ${client.session}`, onclick: ask }, "Kick") : null;
+    return client.session ? changeButton("superuser", "Kick", ask, { class: "danger", "aria-label": `Kick ${client.session}` }) : null;
 }
+
+export const kickNote = () => denialNote("superuser", "Kick");

@@ -1,6 +1,6 @@
 // top.js -- shows which clients and paths keep the ensemble busy, and its slowest requests, live.
 import { h, bytes, milliseconds, number, pathLink, short, span } from "./dom.js";
-import { choice, clientCell, kickButton, share, shown, table } from "./survey.js";
+import { choice, clientCell, kickButton, kickNote, share, shown, table } from "./survey.js";
 
 const EVERY_MS = 2000;
 
@@ -34,6 +34,7 @@ function draw(top) {
     const path = (row) => (row.path ? [pathLink(row.path), row.below ? h("small", {}, "others below it") : null] : h("span", { class: "faint" }, "hidden"));
     return [h("dl", { class: "facts" }, Object.entries(measures).map(([name, [head, format]]) => h("div", {}, h("dt", {}, head), h("dd", {}, format(top.total[name]))))),
         h("p", { class: "faint" }, `Of all servers, over the last ${span(top.window_ms)}; watches are those held now.`),
+        kickNote(),
         section("Clients", [["Client", clientCell], ...figures(top), mostly, ["", (row) => kickButton(row), "action"]], top.clients),
         section("Paths", [["Path", path], ...figures(top), ["Mostly", (row) => [row.operation, row.address ? ` from ${row.address}` : null], "wide text"]], top.paths),
         h("div", { class: "pair" }, section("Addresses", [["Address", (row) => row.address], sortedColumn(top)], top.addresses),

@@ -24,6 +24,8 @@ export function open(main, firstPath) {
     const opened = new Map(); // path -> how many pages of its children are wanted
     let listings = new Map(); // path -> {children, pages, more, found, error}, of the open znodes as last read
     let chosen = null; // its path
+    let searched = null; // the znode whose children a search lists
+    let followed = null; // the result of a search that was clicked last
     let isRevealed = false; // the chosen znode was scrolled into view
     let znode = null; // the sources of the chosen znode and of the search
     let search = null;
@@ -176,7 +178,9 @@ export function open(main, firstPath) {
 
     /** Open the tree down to PATH, and show that znode. */
     function choose(path) {
-        find.placeholder = `/path, or part of a name below ${path}`;
+        searched = path === followed ? steps(path).at(-2) : path;
+        followed = null;
+        find.placeholder = `/path, or part of a name below ${searched}`;
         if (path === chosen) znode.reload();
         else {
             znode?.close();
@@ -201,10 +205,10 @@ export function open(main, firstPath) {
         }
     }
 
-    /** Go to a path, or list the children of the chosen znode whose name has the word. */
+    /** Go to a path, or list the children whose name has the word: of the chosen znode, or of its parent if a search led to it. */
     function lookUp() {
         const word = find.value.trim();
-        const path = chosen;
+        const path = searched;
         search?.close();
         fill(found, null, () => []);
         if (word.startsWith("/")) go(word.length > 1 ? word.replace(/\/+$/, "") : word);
@@ -215,7 +219,9 @@ export function open(main, firstPath) {
             show: ({ parent, page }) => fill(found, [parent, page], () => [
                 h("p", {}, page.found === 0 ? `No child of ${parent} has “${word}” in its name.`
                     : `${plural(page.found, "child", "children")} of ${parent} with “${word}”${page.more ? ", the first 50" : ""}:`),
-                h("ul", {}, page.children.map((child) => h("li", {}, h("a", { href: treeLink(join(parent, child.name)) }, znodeName(child.name)))))]),
+                h("ul", {}, page.children.map((child) => h("li", {}, h("a", {
+                    href: treeLink(join(parent, child.name)), onclick: () => { followed = join(parent, child.name); },
+                }, znodeName(child.name)))))]),
             fail: (refusal) => fill(found, refusal.message, () => h("p", { class: "error" }, sentence(refusal.message))),
         });
         search.reload();

@@ -2,18 +2,12 @@
 import { h, fill, number, bytes, date, span, treeLink, viewLink, watched } from "./dom.js";
 import * as api from "./api.js";
 import * as loader from "./loader.js";
-import { field, openForm, openLogin, sentence } from "./dialogs.js";
-import { aclList, editAcl } from "./acl.js";
+import { changeButton, denialNote, field, openForm, openLogin, sentence } from "./dialogs.js";
+import { aclList, canNameMe, editAcl } from "./acl.js";
+import { editor } from "./editor.js";
 import { SHOWN_MAX, decode, hexOf, jsonOf, textOf } from "./values.js";
 
 const EVERY_MS = 3000;
-
-/** The bytes that a text of hexadecimal digits stands for. */
-function bytesOfHex(text) {
-    const digits = text.replace(/\s+/g, "");
-    if (!/^([0-9a-f]{2})*$/i.test(digits)) throw new Error("Write two hexadecimal digits for each byte");
-    return Uint8Array.from(digits.match(/../g) || [], (pair) => parseInt(pair, 16));
-}
 
 // ---- the value ----
 
@@ -32,7 +26,7 @@ function valuePart(znode, choice) {
     }, name));
     const press = (name) => {
         for (const button of buttons) button.setAttribute("aria-pressed", String(button.textContent === name));
-        output.textContent = forms[name];
+        output.textContent = forms[name].replaceAll("\r", "␍");
         output.classList.toggle("hex", name === "Hex");
     };
     press([choice.form, "JSON", "Text", "Hex"].find((name) => typeof forms[name] === "string"));
@@ -58,7 +52,7 @@ function aclPart(znode) {
     if (znode.acl === null) return h("p", {}, "You have no permission to read it.");
     return h("div", {}, aclList(znode.acl),
         znode.rule ? [h("p", {}, "A request also needs this subtree rule:"), h("pre", { class: "value", "aria-label": "Subtree rule" }, znode.rule)] : null,
-        api.mayWrite() ? h("button", { type: "button", onclick: () => editAcl(znode) }, "Edit the ACL") : null);
+        changeButton("write", "Edit the ACL", () => editAcl(znode)));
 }
 
 function watcherPart({ watchers, more, error }) {
@@ -70,26 +64,19 @@ function watcherPart({ watchers, more, error }) {
 
 // ---- changes ----
 
-function editor(value) {
-    const text = value === null ? "" : value.includes(13) ? null : textOf(value); // a field of text loses carriage returns
-    const area = h("textarea", { name: "value", rows: 12, spellcheck: "false" });
-    area.value = text !== null ? text : [...value].map((byte) => byte.toString(16).padStart(2, "0")).join(" ").replace(/(.{47}) /g, "$1\n");
-    return { area: field(text !== null ? "Value" : "Value, in hexadecimal", area), read: (data) =>
-        (text !== null ? new TextEncoder().encode(data.get("value").replace(/\r\n/g, "\n")) : bytesOfHex(data.get("value"))) };
-}
-
 const isSame = (a, b) => a.length === b.length && a.every((byte, i) => byte === b[i]);
 
 /** After a conflict or a lost response, the dialog keeps the text and shows the value that the znode has now. Saving
  * again replaces that one. */
 function edit(znode) {
-    const { area, read } = editor(znode.data === null ? null : decode(znode.data));
+    const { fields, read } = editor(decode(znode.data ?? ""));
+    const wasNull = znode.data === null;
     const other = h("div", { class: "other" });
     const label = () => `Save version ${znode.stat.version + 1}`;
-    const button = openForm(`Change ${znode.path}`, [area, other], label(), async (data) => {
-        const value = read(data);
+    const button = openForm(`Change ${znode.path}`, [fields, other], label(), async () => {
+        const value = read();
         try {
-            await api.put("znode", api.unchanged(znode), value);
+            await api.put("znode", { ...api.unchanged(znode), null: wasNull && value.length === 0 ? "1" : "" }, value);
         } catch (refusal) {
             const now = refusal.status === 409 || refusal.isTransient ? await api.get("znode", { path: znode.path }).catch(() => null) : null;
             if (now === null) throw refusal;
@@ -105,29 +92,32 @@ function edit(znode) {
 }
 
 function create(znode) {
-    const { area, read } = editor(null);
-    openForm(`New child of ${znode.path}`, [field("Name", h("input", { name: "name", required: true, pattern: "[^\\/]+", spellcheck: "false", autocapitalize: "none" })), area,
-        h("label", { class: "check" }, h("input", { type: "checkbox", name: "private" }), "Only I may read and change it")],
+    const { fields, read } = editor();
+    openForm(`New child of ${znode.path}`, [field("Name", h("input", { name: "name", required: true, pattern: "[^\\/]+", spellcheck: "false", autocapitalize: "none" })), fields,
+        h("label", { class: "check" }, h("input", { type: "checkbox", name: "private", disabled: !canNameMe() }), "Only I may read and change it"),
+        canNameMe() ? null : h("small", {}, "No ACL can name this login. Create the znode without its value, and edit its ACL first.")],
     "Create", async (data) => {
         const path = (znode.path === "/" ? "" : znode.path) + "/" + data.get("name");
-        await api.post("znode", { path, private: data.get("private") ? "1" : "" }, read(data));
+        await api.post("znode", { path, private: data.get("private") ? "1" : "" }, read());
         location.hash = treeLink(path);
     });
 }
 
+/** ZNODE has no `stat` if the user may not read it. */
 function drop(znode) {
-    openForm(`Delete ${znode.path}?`, h("p", {}, `Its value has ${bytes(znode.stat.dataLength)}. It can be restored only while it is in the logs.`), "Delete", async () => {
-        await api.remove("znode", api.unchanged(znode));
+    const size = znode.stat ? `Its value has ${bytes(znode.stat.dataLength)}.` : "You may not read it, so it is deleted whatever its value is.";
+    openForm(`Delete ${znode.path}?`, h("p", {}, `${size} It can be restored only while it is in the logs.`), "Delete", async () => {
+        await api.remove("znode", znode.stat ? api.unchanged(znode) : { path: znode.path, version: "any" });
         const parent = znode.path.slice(0, znode.path.lastIndexOf("/")) || "/";
         location.hash = treeLink(parent);
     }, { danger: true });
 }
 
 function actions(znode) {
-    if (!api.mayWrite()) return null;
-    return h("div", { class: "buttons" }, h("button", { type: "button", onclick: () => edit(znode) }, "Change"),
-        h("button", { type: "button", onclick: () => create(znode) }, "New child"),
-        znode.path === "/" ? null : h("button", { type: "button", class: "danger", onclick: () => drop(znode) }, "Delete"));
+    const isReadable = znode.data !== undefined;
+    return [h("div", { class: "buttons" }, isReadable && changeButton("write", "Change", () => edit(znode)),
+        changeButton("write", "New child", () => create(znode)),
+        znode.path !== "/" && changeButton("write", "Delete", () => drop(znode), { class: "danger" })), denialNote("write", "Editing")];
 }
 
 // ---- all together ----
@@ -145,6 +135,7 @@ function links(path) {
 
 function failurePart(path, refusal) {
     return [h("p", { class: "error" }, sentence(refusal.message)),
+        refusal.status === 403 && !api.me.refusal ? actions(refusal.znode ?? { path }) : null,
         refusal.znode ? [h("h2", {}, "Permissions"), aclPart(refusal.znode)] : null,
         refusal.status === 404 ? h("p", {}, h("a", { href: viewLink("history", path) }, "Check its history")) : null,
         refusal.status === 401 ? h("button", { type: "button", class: "main", onclick: () => api.refreshMe().then(openLogin) }, "Log in") : null,
@@ -172,13 +163,13 @@ export function openZnode(element, path) {
         read: async ({ get }) => [await readZnode(get, path), await get("watchers", { path }).catch((refusal) => ({ error: refusal.message }))],
         show: ([znode, watching]) => {
             fill(body, null, () => [buttons, value, stat, h("h2", {}, "Permissions"), acl, h("h2", {}, "Watchers"), watchers, links(path)]);
-            fill(buttons, [znode.stat, api.mayWrite()], () => actions(znode));
+            fill(buttons, [znode.stat, api.me.denials], () => actions(znode));
             fill(value, znode.data, () => valuePart(znode, choice));
             fill(stat, [znode.stat, znode.kind], () => statPart(znode));
-            fill(acl, [znode.acl, znode.rule, znode.stat, api.mayWrite()], () => aclPart(znode));
+            fill(acl, [znode.acl, znode.rule, znode.stat, api.me.denials], () => aclPart(znode));
             fill(watchers, watching, () => watcherPart(watching));
         },
-        fail: (refusal) => fill(body, [refusal.message, refusal.znode, api.me.login], () => failurePart(path, refusal)),
+        fail: (refusal) => fill(body, [refusal.message, refusal.znode, api.me.login, api.me.denials], () => failurePart(path, refusal)),
     });
     source.reload();
     return source;
