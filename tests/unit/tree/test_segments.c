@@ -126,7 +126,7 @@ static void shared_values_outlast_a_compaction(void)
 
 static void the_slots_of_deleted_znodes_count_until_they_are_used_again(void)
 {
-    enum { COUNT = 100000, SLOT_BYTES = 24, SMALL_LIMIT_BYTES = 2 * MIB };
+    enum { COUNT = 100000, SLOT_BYTES = sizeof(zk_znode_t) + 8, SMALL_LIMIT_BYTES = 2 * MIB };
     zk_tree_t *tree = fixture_tree();
 
     for (int i = 0; i < COUNT; i++)
