@@ -99,7 +99,6 @@ def test_a_preview_names_every_znode_and_history_folds_the_counter(browser, alon
     names = ['/a/n-%010d' % number for number in range(300)]
     content.create_all(client, [('/a/n-', b'')] * 1000, w.SEQUENTIAL)
     client.do_all(w.DELETE, [w.path_version('/a/n-%010d' % number) for number in range(300, 1000)])
-    client.set('/a', b'between the deletions')
     at = hex(alone.zxid())
     client.do_all(w.DELETE, [w.path_version(path) for path in (*names, '/a')])
     open_as_super(browser, alone, 'history/a')
@@ -107,7 +106,10 @@ def test_a_preview_names_every_znode_and_history_folds_the_counter(browser, alon
     browser.type('#dialog [name=at]', at + '\n')
     browser.click('#dialog summary', 'and 101 more')
     assert all(name in browser.find('#dialog').text for name in names[::23] + names[-1:])
-    confirm(browser, '/a and all below it')
+    browser.click('#dialog button.main', 'Restore')
+    browser.find('main .note', 'Restored')
+    while browser.find('.past > li') and not browser.all('.past .counter'):
+        browser.click('main button', 'Show older')
     browser.find('.past .counter', '1,400 changes of its child paddock-counter')
 
 
