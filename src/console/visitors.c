@@ -479,8 +479,9 @@ static zk_console_visitor_t *admit(zk_console_t *console, zk_http_exchange_t *ex
     if (code == ZK_CODE_CONNECTION_LOSS)
         zk_http_refuse(exchange, 503, "this server does not serve clients now; try another one");
     else if (zk_str_starts_with(auth, "super:"))
-        zk_http_refuse(exchange, 403, "wrong password; %s. Each server has its own, which changes at every start",
-                       console->superuser_help);
+        zk_http_refuse(exchange, 403, "wrong password; %s. That one differs on each server and after each start%s",
+                       console->superuser_help,
+                       console->rules->auth.super_digest != NULL ? ". The password of superDigest works too" : "");
     else
         zk_http_refuse(exchange, 403, "the login was refused: the name or the password is wrong, "
                                       "or this server has no logins of this kind");

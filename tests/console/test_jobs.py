@@ -125,6 +125,8 @@ def test_a_wrong_password_of_the_superuser_is_rejected_in_the_dialog(browser, st
     server = start(*lines)
     browser.open(url(server))
     browser.click('#login')
+    browser.type('#login-dialog [name=name]', 'super ')
+    browser.find('#login-dialog [name=name]:invalid')
     browser.type('#login-dialog [name=name]', 'super')
     browser.type('#login-dialog [name=password]', 'of an earlier start\n')
     assert 'zkserver password' in browser.find('#login-dialog .error', 'Wrong password').text

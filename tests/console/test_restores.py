@@ -121,6 +121,8 @@ def test_a_restore_that_is_being_sent_cannot_be_cancelled(browser, alone, client
     with alone.paused():
         browser.click('#dialog button.main', 'Restore')
         assert not browser.find('#dialog button', 'Cancel').is_enabled()
+        browser.skip(15000)
+        browser.click('#dialog button', 'Close')
     browser.find('main .note', 'Restored')
 
 

@@ -65,6 +65,16 @@ def test_pasted_carriage_returns_are_kept_and_shown(browser, client, text):
     assert client.get('/a/new') == text.encode()
 
 
+@pytest.mark.browsers('chromium')
+def test_line_feeds_that_replace_a_whole_value_stay_line_feeds(browser, client):
+    client.set('/a', b'a\r\nb')
+    browser.find('.znode .value', '␍')
+    begin(browser, 'Change')
+    browser.driver.execute_script('document.querySelector("#dialog textarea").select();' + PASTE, 'c\nd')
+    save(browser)
+    assert client.get('/a') == b'c\nd'
+
+
 def test_the_longest_value_can_be_saved(browser, client):
     for size in 1048575, 1048500:
         if not browser.all('#dialog[open]'):
@@ -142,6 +152,15 @@ def test_a_digest_has_the_algorithm_of_the_server(browser, ours, algorithm, sche
         browser.type('.entry:last-child [type=password]', 'a:ü r')
     save(browser)
     assert acl_of(Client(server), '/') == [*w.OPEN_ACL, (w.ALL, 'digest', digest)]
+
+
+def test_the_hash_of_one_user_is_rejected_for_another(browser, client):
+    hashed = 'A' * 27 + '='
+    client.do(w.SET_ACL, w.set_acl('/a', [*w.OPEN_ACL, (w.READ, 'digest', 'bob:' + hashed)]))
+    browser.find('.znode', 'digest:bob')
+    add_entry(browser, 'digest', 'carol:' + hashed)
+    browser.click('#dialog button.main')
+    browser.find('#dialog .error', 'only for its own user')
 
 
 def test_a_conflict_shows_the_other_acl_beside_the_entries(browser, client):

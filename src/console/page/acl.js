@@ -87,6 +87,8 @@ function encode(acl, old) {
     return acl.map(({ scheme, id, password, permissions: letters }) => {
         const isNew = !old.some((entry) => entry.scheme === scheme && entry.id === id);
         if (isNew && exposure(scheme, id)) throw new Error(exposure(scheme, id));
+        if (isNew && scheme === "digest" && old.some((entry) => entry.id.endsWith(id.slice(id.indexOf(":")))))
+            throw new Error("A hash is valid only for its own user. For another user, choose “user and password”");
         return `${scheme}:${scheme === "password" ? `${id}:${password}` : id}:${letters}\n`;
     }).join("");
 }

@@ -5,7 +5,7 @@ import { choice, clientCell, kickButton, kickNote, shown, table } from "./survey
 const EVERY_MS = 10000; // every member visits all of its sessions
 const PAGE = 50;
 const ROWS_MAX = 1000;
-const columns = { watches: ["Watches", "watches", number], ephemerals: ["Ephemerals", "ephemerals", number], outstanding: ["Under way", "outstanding", number], age: ["Connected for", "age_ms", span] };
+const columns = { watches: ["Watches", "watches", number], ephemerals: ["Ephemerals", "ephemerals", number], outstanding: ["In flight", "outstanding", number], age: ["Connected for", "age_ms", span] };
 
 /** Fill CARD; returns {close}. */
 export function openAll(card) {

@@ -21,8 +21,8 @@ export function endedNotice() {
 }
 
 /** Open a dialog with a form. SUBMIT(form data) may throw: its message is shown, and the dialog stays. It stays too
- * if SUBMIT has opened another one. Only Cancel discards typed text, and nothing closes the dialog while a change is
- * being sent, unless SUBMIT ONLY_READS. Returns its button. */
+ * if SUBMIT has opened another one. Only Cancel discards typed text, and nothing closes the dialog soon after a change
+ * was sent, unless SUBMIT ONLY_READS. Returns its button. */
 export function openForm(title, fields, button, submit, { danger = false, wide = false, onlyReads = false, dialog = mainDialog } = {}) {
     const error = h("p", { class: "error", role: "alert" });
     const staying = h("p", { class: "note staying", role: "alert" });
@@ -33,6 +33,11 @@ export function openForm(title, fields, button, submit, { danger = false, wide =
         isEdited = cancel.disabled = false;
         dialog.close();
     };
+    const release = () => { // a hung server must not keep the user from the other views
+        if (!cancel.disabled) return;
+        Object.assign(cancel, { disabled: false, textContent: "Close" });
+        staying.textContent = "There is no response yet. Closing this dialog does not stop the change.";
+    };
     const form = h("form", {
         method: "dialog", autocomplete: "off",
         oninput: (event) => { isEdited ||= event.target.type !== "radio"; },
@@ -41,13 +46,16 @@ export function openForm(title, fields, button, submit, { danger = false, wide =
             error.textContent = staying.textContent = "";
             action.disabled = true;
             cancel.disabled = !onlyReads;
+            const patience = setTimeout(release, api.TIMEOUT_MS);
             try {
                 await submit(new FormData(form));
                 if (form.isConnected) close();
             } catch (refusal) {
                 error.replaceChildren(sentence(refusal.message));
             }
+            clearTimeout(patience);
             staying.textContent = "";
+            cancel.textContent = "Cancel";
             action.disabled = cancel.disabled = false;
             if (dialog.open && form.isConnected && document.activeElement === document.body)
                 (form.querySelector("textarea, input") ?? action.previousSibling ?? action).focus();
@@ -128,7 +136,8 @@ export function openLogin() {
     const first = offered[0] || "digest";
     const password = field("Password", h("input", { name: "password", type: "password", required: true, autocomplete: "current-password" }), schemes[first][1]);
     openForm("Log in", [
-        field("Name", h("input", { name: "name", required: true, autocomplete: "username", spellcheck: "false", autocapitalize: "none" })),
+        field("Name", h("input", { name: "name", required: true, pattern: "\\S(.*\\S)?", title: "A name without a space at its start or end",
+            autocomplete: "username", spellcheck: "false", autocapitalize: "none" })),
         password,
         api.me.superuser_help ? h("p", { class: "faint" }, sentence(`To act as the superuser, ${api.me.superuser_help}`)) : null,
         offered.length < 2 ? null : offered.map((scheme) => h("label", { class: "check" }, h("input", {

@@ -57,7 +57,8 @@ export function editor(value = new Uint8Array()) {
     function paste(event) {
         const pasted = event.clipboardData.getData("text/plain");
         const [before, after] = [area.value.slice(0, area.selectionStart), area.value.slice(area.selectionEnd)];
-        if (form !== "lf" || !pasted.includes("\r") || (before + after).includes("\n")) return;
+        const hasOtherLineEnds = /[\r\n]/.test(pasted) && formOf(encode(pasted)) !== form;
+        if (form === "hex" || !hasOtherLineEnds || (before + after).includes("\n")) return;
         event.preventDefault();
         show(encode(before + pasted + after));
         area.dispatchEvent(new Event("input", { bubbles: true }));

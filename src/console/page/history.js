@@ -63,7 +63,7 @@ class Story {
         const row = { ...change, old: known?.data, ephemeral: change.ephemeral ?? known?.ephemeral, count: 1, paths: [change.path], until: change.time };
         this.count++;
         this.remember(row, known);
-        if (row.path.endsWith(COUNTER) && ["create", "delete"].includes(row.op)) {
+        if (row.path.endsWith(COUNTER) && ["create", "delete"].includes(row.op) && !row.data && !row.old) {
             Object.assign(row, { op: "counter", path: row.path.slice(0, -COUNTER.length) || "/" });
             if (last?.op === "counter" && last.path === row.path && last.session === row.session) {
                 Object.assign(last, { until: row.time, count: last.count + 1 });
