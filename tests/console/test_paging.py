@@ -89,7 +89,7 @@ def test_changes_counts_each_change_once_or_marks_a_gap(browser, build, alone, h
 
 def test_events_above_the_limit_of_a_stream_leave_a_gap(browser, alone):
     owner = Client(alone)
-    content.create_all(owner, [('/a/%d' % number + 'x' * 200, b'') for number in range(8000)], w.EPHEMERAL)
+    content.create_all(owner, [('/a/%d' % number + 'x' * 800, b'') for number in range(8000)], w.EPHEMERAL)
     browser.open(url(alone, '#/changes/a'))
     browser.find('main', 'Waiting for changes')
     owner.end_session()
