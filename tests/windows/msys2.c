@@ -103,7 +103,7 @@ int main(int argc, char **argv)
     } else if (strstr(line, "[pacman -Q")) {
         code = access("packages", 0) != 0;
     } else if (strstr(line, "[pacman -T")) {
-        code = strstr(line, "-gcc>=16 ") && strstr(line, "-cmake>=4.4]") && access("old", 0) == 0 ? 127 : 0;
+        code = strstr(line, "-gcc>=16 ") && strstr(line, "-cmake>=4.4") && access("old", 0) == 0 ? 127 : 0;
     } else if (strstr(line, "[bash -l") && mkdir("etc/pacman.d/gnupg") == 0 && !is_interrupted) {
         mkdir("etc/pacman.d/gnupg/keys");
     } else if (strstr(line, "--needed") && !is_interrupted) {

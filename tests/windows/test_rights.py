@@ -117,7 +117,7 @@ def test_a_service_gets_every_path_of_its_configuration_and_loses_it_again(lists
     Path(folder, 'jaas.conf').write_text(
         'Server { org.apache.zookeeper.server.auth.DigestLoginModule required user_a="b"; };')
     Path(folder, 'password').write_text('x\n')
-    Path(folder, 'rules').write_text('/kafka cdrwa sasl:a\n')
+    Path(folder, 'rules').write_text('/kafka cdrwa ip:*\n')
     Path(folder, 'archive').mkdir()
     one.write_config('dataLogDir=E:/txns', 'archive.dir=E:/archive', 'audit.enable=true', 'audit.file=E:/audit/a.log',
                      f'secureClientPort={free_port()}', 'ssl.keyStore.location=E:/tls/localhost.pem',
