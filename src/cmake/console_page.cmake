@@ -1,6 +1,10 @@
 # console_page.cmake -- embeds the page of the console, src/console/page, in the module console.
-# The problems of the overview refer to pages of the manual, which link to the others.
-file(GLOB page_files CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/src/console/page/* ${PROJECT_SOURCE_DIR}/docs/*.md)
+file(GLOB page_files CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/src/console/page/*)
+# The pages of the manual to which the problems of the overview refer.  page/manual.js has the same list.
+foreach(name cannot-join full-tree lost-quorum new-addresses operations recovery server-list sharing tls
+        troubleshooting)
+  list(APPEND page_files ${PROJECT_SOURCE_DIR}/docs/${name}.md)
+endforeach()
 list(JOIN page_files "|" joined_page_files)
 add_custom_command(
   OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/console_page.c

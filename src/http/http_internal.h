@@ -24,7 +24,7 @@
 #include "transport/socket.h"
 
 enum {
-    ZK_HTTP_ROUTES_MAX = 192,
+    ZK_HTTP_ROUTES_MAX = 96,
     ZK_HTTP_READ_BYTES = 16 * 1024, /* taken from a connection in one turn */
     ZK_HTTP_HEAD_MS = 10 * 1000,    /* for a head, from its first byte */
     ZK_HTTP_LINGER_MS = 2 * 1000    /* for a client to read the answer to a request that was cut */

@@ -1,4 +1,4 @@
-"""Tests in a browser that the pages of the manual are shown as HTML, with links that work."""
+"""Tests in a browser that the runbooks are shown as HTML, with links that work."""
 
 import re
 from pathlib import Path
@@ -19,7 +19,9 @@ return [page.textContent, all("[data-anchor]").map((one) => one.dataset.anchor),
 
 def test_every_page_is_shown_without_markup_and_its_links_work(browser, alone):
     targets, links = set(), set()
-    for path in sorted(Path(options.ROOT, 'docs').glob('*.md')):
+    browser.open(url(alone))
+    for name in browser.driver.execute_script('return import("/console/manual.js").then((manual) => manual.PAGES)'):
+        path = Path(options.ROOT, 'docs', name)
         source = path.read_text(encoding='utf-8')
         browser.open(url(alone, '#/manual/' + path.name))
         browser.until(lambda: browser.texts('.manual h1') == [re.search('^# (.*)', source, re.M)[1].replace('`', '')], path.name)
@@ -29,4 +31,4 @@ def test_every_page_is_shown_without_markup_and_its_links_work(browser, alone):
         assert counts == [len(re.findall(r'(?m)^ *\|(?!-)', outside_blocks)), blocks], path.name
         targets.update(['#/manual/' + path.name], ('#/manual/%s/%s' % (path.name, anchor) for anchor in anchors))
         links.update(hashes)
-    assert len(links) > 100 and links - targets == set()
+    assert len(links) > 30 and links - targets == set()

@@ -99,7 +99,7 @@ export const remove = (name, query) => write("DELETE", name, query);
 export async function manual(name, signal) {
     const response = await fetch("/console/manual/" + encodeURIComponent(name), { signal: AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]) })
         .catch(() => { throw noResponse(); });
-    if (!response.ok) throw new Refusal(response.status, `the manual has no page ${name}`);
+    if (!response.ok) throw new Refusal(response.status, `the console does not include the page ${name}`);
     return response.text();
 }
 

@@ -7,11 +7,16 @@ import { sentence } from "./dialogs.js";
 const INLINE = /(?<ticks>`+)(?<code>.+?)\k<ticks>|(?<image>!?)\[(?<words>(?:`[^`]*`|[^\][`])*)\]\((?<target>[^)]+)\)|\*\*(?<strong>.+?)\*\*|(?<!\w)\*(?<stress>\w[^*]*)\*|\\(?<escaped>[^\w\s])/gs;
 const ITEM = /^(-|\d+\.) /;
 
-/** Pages for developers and pictures are not embedded, so such a link is only its text. */
+// The pages that src/cmake/console_page.cmake embeds.
+export const PAGES = ["cannot-join", "full-tree", "lost-quorum", "new-addresses", "operations", "recovery", "server-list", "sharing", "tls",
+    "troubleshooting"].map((name) => name + ".md");
+
+/** A link to a page that is not embedded becomes its text and the name of that page. */
 function link(words, target, page) {
     const [file, anchor] = target.split("#");
-    const href = /^[\w-]+\.md$|^$/.test(file) ? `#/manual/${file || page}${anchor ? "/" + anchor : ""}` : /^https?:/.test(target) && target;
-    return href ? h("a", { href }, inline(words, page)) : inline(words, page);
+    if (/^https?:/.test(target)) return h("a", { href: target }, inline(words, page));
+    if (!PAGES.includes(file || page)) return [inline(words, page), h("small", {}, ` (${file})`)];
+    return h("a", { href: `#/manual/${file || page}${anchor ? "/" + anchor : ""}` }, inline(words, page));
 }
 
 function inline(text, page) {
