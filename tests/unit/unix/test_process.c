@@ -77,9 +77,9 @@ static void *end_a_little_later(void *pipe)
 /* Its port would still be in use. */
 static void a_process_is_alive_until_its_last_thread_has_ended(void)
 {
+    static int ends[2]; /* not on the stack of the first thread, which may end before the second has started */
     char name[64], text[512] = "";
     pthread_t thread;
-    int ends[2];
     pid_t child;
     int i;
 
@@ -127,25 +127,32 @@ static void count_reload(void *baton)
     atomic_fetch_add(&reloads, 1);
 }
 
-static void ignore_stop(void *baton, const char *reason)
+static void note_stop(void *baton, [[maybe_unused]] const char *reason)
 {
-    (void)baton;
-    (void)reason;
+    atomic_store((atomic_bool *)baton, true);
+}
+
+/* One thread handles the signals in their order, so it has handled SIGHUP when it reports the later SIGTERM. */
+static void raise_sighup_and_wait(atomic_bool *has_stopped)
+{
+    atomic_store(has_stopped, false);
+    raise(SIGHUP);
+    raise(SIGTERM);
+    for (int i = 0; i < ZK_TEST_WAIT_MS && !atomic_load(has_stopped); i++)
+        usleep(1000);
+    CU_ASSERT_TRUE(atomic_load(has_stopped));
 }
 
 static void sighup_requests_a_reload(void)
 {
-    int i;
+    static atomic_bool has_stopped;
 
     plat_reload_raise(); /* no function is registered yet */
-    CU_ASSERT_EQUAL_FATAL(plat_stop_listen(ignore_stop, NULL), APR_SUCCESS);
-    kill(getpid(), SIGHUP);
-    usleep(50000);
+    CU_ASSERT_EQUAL_FATAL(plat_stop_listen(note_stop, &has_stopped), APR_SUCCESS);
+    raise_sighup_and_wait(&has_stopped);
     CU_ASSERT_EQUAL(atomic_load(&reloads), 0);
     plat_reload_listen(count_reload, &reloads);
-    kill(getpid(), SIGHUP);
-    for (i = 0; i < ZK_TEST_WAIT_MS && atomic_load(&reloads) == 0; i++)
-        usleep(1000);
+    raise_sighup_and_wait(&has_stopped);
     CU_ASSERT_EQUAL(atomic_load(&reloads), 1);
 }
 
