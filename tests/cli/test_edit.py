@@ -123,8 +123,9 @@ def test_obstacles_are_found_before_the_editor_starts(cli):
 @not_on_java
 def test_the_editor_gets_the_terminal_and_ctrl_c(cli):
     cli.run('create', cli.root, 'old')
-    env = editor(cli, 'signal.signal(signal.SIGINT, lambda *_: os.write(1, b"interrupted\\n"))',
-                 'file.write_text(input("text?"))')
+    # Python delays the handler of a signal that arrives between a prompt and its read, so the editor waits for the signal.
+    env = editor(cli, 'assert signal.SIGINT not in signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGINT])',
+                 'os.write(1, b"text?")', 'signal.sigwait([signal.SIGINT])', 'file.write_text(input("interrupted"))')
     cli.terminal(env=env, typed=[(b'0] ', f'edit {cli.root}\n'), (b'text?', '\x03'), (b'interrupted', 'new\n'),
                                  (b'1] ', 'quit\n')])
     assert cli.data(cli.root) == 'new'
