@@ -289,6 +289,12 @@ def limits(reader, box):
     reader.try_mention('ulimit -n')
 
 
+@scene('developing/minor-differences.md')
+def minor_differences(reader, box):
+    """Paddock has no class path, so ZooKeeper's subcommand for it is unknown."""
+    assert 'print-classpath' in reader.try_mention('zkServer.sh print-classpath', code=2)
+
+
 @scene('health.md')
 def health(reader, box):
     three_servers(box)
