@@ -176,7 +176,9 @@ def test_unreadable_znodes_are_not_exported(cli):
     cli.lines('create %s x' % cli.root, 'create %s/a x' % cli.root, 'create %s/secret x digest:u:h:cdrwa' % cli.root,
               'create %s/z x' % cli.root)
     _, err = cli.run('export', cli.root, cli.path('e'), code=1)
-    assert 'export: %s/secret: reading it is not permitted\nhint: ' % cli.root in err
+    assert 'export: %s/secret: reading it is not permitted\nhint: ' % cli.root in err and 'use -k' in err
+    _, err = cli.run('export', cli.root, cli.path('directory/'), code=1)
+    assert 'hint: addauth first\n' in err
     assert os.listdir(cli.folder) == []
     _, err = cli.run('export', '-k', cli.root, cli.path('e'), code=1)
     assert '%s/secret is left out' % cli.root in err
