@@ -83,8 +83,8 @@ static bool refuses(const shed_request_t *asked, const zk_admin_facts_t *facts)
         return true;
     if (!zk_access_is_super(facts->replica, &claim)) {
         audit(request, ZK_AUDIT_FAILURE);
-        zk_backup_answer(request, 403, "Not authorized: only the superuser may do this; `zkserver password` prints "
-                                       "its password on this server's machine");
+        zk_backup_answer(request, 403, "Not authorized: only the superuser may do this; `zkserver password "
+                                       "HOST:PORT` prints its password on this server's machine");
         return true;
     }
     if (asked->fault != NULL)

@@ -171,7 +171,8 @@ def test_the_configuration_of_another_installation_does_not_act_on_the_server_at
 def test_the_messages_lead_to_a_backup_after_the_data_directory_was_deleted(build, server, folder):
     backup = Path(folder, 'backup')
     shutil.rmtree(shutil.move(server.data_dir, server.data_dir + '-deleted'))  # the server cannot add a file meanwhile
-    assert 'zkserver password | zkcli --auth - backup' in zkcli(build, server, 'backup', backup, code=DENIED).stderr
+    advice = 'zkserver password HOST:PORT | zkcli -server HOST:PORT --auth - backup FILE'
+    assert advice in zkcli(build, server, 'backup', backup, code=DENIED).stderr
     assert 'with an empty version-2' in run(build.server, 'password', server.address, code=1).stderr
     Path(server.data_dir, 'version-2').mkdir(parents=True)
     run(build.cli, '-q', '-server', server.address, '--auth', '-', 'backup', backup, input=password_of(server) + '\n')
