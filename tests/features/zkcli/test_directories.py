@@ -179,7 +179,7 @@ def test_the_rules_of_a_repository_are_not_overridden_by_an_export_that_authenti
 
 def test_a_later_secret_is_not_exported_while_those_rules_are_overridden(cli, client, folder):
     client.create(cli.root + '/key.pem', b'key', [(w.ALL, 'ip', '127.0.0.1')])
-    assert f'{cli.root}/key.pem is private' in cli.run('export', cli.root, folder, code=1)[1]
+    assert f"{cli.root}/key.pem is private, and the .gitignore in '" in cli.run('export', cli.root, folder, code=1)[1]
     assert not (folder / 'key.pem').exists()
     (folder / '.gitignore').write_text((folder / '.gitignore').read_text().replace('![!.]*', ''))
     cli.run('export', cli.root, folder)

@@ -178,7 +178,7 @@ def test_unreadable_znodes_are_not_exported(cli):
     _, err = cli.run('export', cli.root, cli.path('e'), code=1)
     assert 'export: %s/secret: reading it is not permitted\nhint: ' % cli.root in err and 'use -k' in err
     _, err = cli.run('export', cli.root, cli.path('directory/'), code=1)
-    assert 'hint: addauth first\n' in err
+    assert 'hint: pass --auth FILE, or enter addauth first\n' in err
     assert os.listdir(cli.folder) == []
     _, err = cli.run('export', '-k', cli.root, cli.path('e'), code=1)
     assert '%s/secret is left out' % cli.root in err
