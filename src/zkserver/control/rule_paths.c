@@ -4,6 +4,7 @@
 #include "zkserver/control/rule_paths.h"
 
 #include "auth/subtree_rules.h"
+#include "base/log_settings.h"
 #include "base/map.h"
 #include "cli/output.h"
 #include "server/settings.h"
@@ -71,6 +72,7 @@ void zk_rule_paths_warn(const zk_config_t *config, FILE *out, apr_pool_t *scratc
 {
     rule_paths_t paths = {.rules = config->subtree_rules};
     const zk_store_sink_t sink = {.baton = &paths, .begin = on_begin, .node = on_node, .txn = on_txn};
+    const zk_log_level_t level = zk_log_level();
     zk_store_loaded_t loaded = {};
     zk_store_options_t options;
     zk_store_t *store;
@@ -86,8 +88,10 @@ void zk_rule_paths_warn(const zk_config_t *config, FILE *out, apr_pool_t *scratc
     if (APR_STATUS_IS_ENOENT(rv) || (rv == APR_SUCCESS && files == 0)) /* a new server gets its znodes later */
         return;
     paths.arena = zk_arena_create();
+    zk_log_set_level(ZK_LOG_ERROR); /* the store would log each file among the results */
     if (rv == APR_SUCCESS)
         rv = zk_store_rehearse(store, &sink, &loaded, scratch, &note);
+    zk_log_set_level(level);
     if (rv == APR_SUCCESS)
         print_missing(&paths, config->subtree_rules_file, out);
     else

@@ -109,6 +109,15 @@ def test_the_metrics_port_of_a_secured_server_has_only_the_sum(ours):
     assert '\npaddock_subtree_denials_total 1\n' in text and 'kafka' not in text
 
 
+def test_a_path_with_only_trial_lines_is_subject_to_the_rule_above_it(ours):
+    rules = KAFKA + 'try /kafka/a cdrwa digest:eve\n'
+    server = start(ours, rules)
+    eve = log_in(server, 'eve')
+    assert eve.error(w.SET_DATA, w.set_data('/kafka/a', b'')) == w.NO_AUTH
+    reload(server, rules + '/kafka/a cdrwa world:anyone')
+    assert eve.error(w.SET_DATA, w.set_data('/kafka/a', b'')) == w.NO_NODE
+
+
 def test_a_denied_write_reaches_the_audit_log(ours, folder):
     audit = Path(folder, 'audit.log')
     eve = log_in(start(ours, KAFKA, {'audit.enable': 'true', 'audit.file': audit}), 'eve')
@@ -125,6 +134,7 @@ def test_check_and_health_warn_of_a_path_without_a_znode(ours):
     superuser = Client(server.start()).authenticate()
     superuser.create('/kafka')
     assert re.findall(r'line (\d) of .* znode (\S+), which does not exist', check(server)) == [('2', '/kafak')]
+    assert len(run(ours, '--check', server.config_path).stdout.splitlines()) == 1, 'only the result, without the log of the store'
     assert 'line 2 of the subtree rules is for a znode that does not exist' in health(server)
     superuser.create('/kafak')
     server.restart()
