@@ -19,6 +19,8 @@ from harness.server import JAVA_FOR_SHORT_RUNS
 HERE = Path(__file__).resolve().parent
 JVMS_AT_A_TIME = 2
 JVM_SECONDS = 1000
+# Process.onExit() needs a thread of the common pool. On two cores it has only one, which a failed case can leave blocked.
+COMMON_POOL = '-Djava.util.concurrent.ForkJoinPool.common.parallelism=16'
 CRASH = re.compile('# crashed with signal |' + crashes.SANITIZER_REPORT.pattern)  # Server.java writes the first
 OWN_NETWORK = ('unshare', '-n', 'sh', '-c', 'ip link set lo up && exec "$@"', '-')
 SUPER_USER = 'super:' + base64.b64encode(hashlib.sha1(b'super:test').digest()).decode()
@@ -113,7 +115,7 @@ class Run:
         for selection in batch:
             self._home(selection).mkdir(exist_ok=True)
         scratch = cleanup.folder()
-        jvm = spawn(*OWN_NETWORK, 'java', '-Xmx512m', *JAVA_FOR_SHORT_RUNS, '-ea', *ALONE.get(batch[0].name, []),
+        jvm = spawn(*OWN_NETWORK, 'java', '-Xmx512m', *JAVA_FOR_SHORT_RUNS, COMMON_POOL, '-ea', *ALONE.get(batch[0].name, []),
                     '-Dzookeeper.DigestAuthenticationProvider.superDigest=' + SUPER_USER,
                     '--add-opens=java.base/java.lang=ALL-UNNAMED', '--add-opens=java.base/java.util=ALL-UNNAMED',
                     '-Djava.io.tmpdir=' + scratch, '-Dbuild.test.dir=' + scratch, '-Dtest.data.dir=%s' % self.paths.data,
