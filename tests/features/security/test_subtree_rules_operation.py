@@ -110,11 +110,10 @@ def test_the_metrics_port_of_a_secured_server_has_only_the_sum(ours):
 
 
 def test_a_path_with_only_trial_lines_is_subject_to_the_rule_above_it(ours):
-    rules = KAFKA + 'try /kafka/a cdrwa digest:eve\n'
-    server = start(ours, rules)
+    server = start(ours, KAFKA + 'try /kafka/a cdrwa digest:eve')
     eve = log_in(server, 'eve')
     assert eve.error(w.SET_DATA, w.set_data('/kafka/a', b'')) == w.NO_AUTH
-    reload(server, rules + '/kafka/a cdrwa world:anyone')
+    reload(server, KAFKA + '/kafka/a cdrwa digest:eve')
     assert eve.error(w.SET_DATA, w.set_data('/kafka/a', b'')) == w.NO_NODE
 
 
