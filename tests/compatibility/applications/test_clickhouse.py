@@ -57,10 +57,11 @@ class Replica:
         root, home = fetching.from_debian('clickhouse-server'), self.home
         Path(home, 'config.xml').write_text(CONFIG.format(ports=self.ports, home=home, server=server))
         Path(home, 'users.xml').write_text(USERS)
-        libraries = root / 'usr/lib' / sysconfig.get_config_var('MULTIARCH')
+        arch = sysconfig.get_config_var('MULTIARCH')
+        libraries = f'{root}/lib/{arch}:{root}/usr/lib/{arch}:{root}/usr/lib/{arch}/clickhouse:{root}/usr/lib'
         self.process = spawn(
             next(root.glob('usr/*bin/clickhouse-server')), '--config-file=%s/config.xml' % home, cwd=home,
-            env=environment(LD_LIBRARY_PATH='%s:%s/clickhouse:%s/usr/lib' % (libraries, libraries, root)))
+            env=environment(LD_LIBRARY_PATH=libraries))
         wait_for(lambda: self.ask('SELECT 1'), 'ClickHouse to serve', ignore=OSError)
 
     def stop(self):
