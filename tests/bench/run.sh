@@ -1,7 +1,7 @@
 #!/bin/bash
 # run.sh -- measures Paddock beside ZooKeeper, etcd and Redis in one run, and writes a table and plots.
 #
-#   tests/bench/run.sh [--quick] [--headline | --published | --only WORD...] [--resume | --repeat] [--docs] [OPTION...]
+#   tests/bench/run.sh [--quick] [--headline | --published | (--only WORD)...] [--resume | --repeat] [--docs] [OPTION...]
 #
 #   --headline       only the README's table; all measurements together take hours
 #   --published      only the tables that --docs writes
