@@ -130,7 +130,9 @@ def test_the_history_of_an_idle_server_gives_way_to_another_program(ours, filled
         server.cfg['dataLogDir'] = str(mounts.tmpfs('500m'))
         disk = Path(server.cfg[filled])
     server.start()
-    take_snapshots(server, 20, bytes(100000))
+    # The history may keep 1 % of the disk, or 3 MiB. That must hold four snapshots with their logs, in addition to the
+    # three retained ones, even if each log has the most writes that snapCount allows.
+    take_snapshots(server, 20, bytes(50000))
     restart_and_purge(server)
     before, used = snapshots(server), shutil.disk_usage(disk).used
     assert zxid_of(logs(server)[0]) == 1
