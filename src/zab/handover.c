@@ -429,6 +429,26 @@ static void answer(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 
 /* ---- between the two leaders ---- */
 
+/* A successor has followed in the present epoch.  A replaced leader answers votes with its own epoch until it notices. */
+static bool is_present_epoch(const zk_zab_t *zab, int64_t epoch)
+{
+    return epoch >= zab->current_epoch || ZK_MUTATION(old_claim_counts);
+}
+
+/* The successor's announcement can arrive before HANDOVER, so it is kept until its sender reports another state. */
+static void record_announcement(zk_zab_t *zab, int64_t sid, const zk_notification_t *notification)
+{
+    zk_handover_t *handover = &zab->handover;
+    const bool leads = notification->state == ZK_SERVER_LEADING && notification->vote.leader == sid;
+
+    if (leads && sid != zab->leader_sid && is_present_epoch(zab, notification->vote.peer_epoch)) {
+        handover->announced = sid;
+        handover->announced_epoch = notification->vote.peer_epoch;
+    } else if (!leads && sid == handover->announced && !ZK_MUTATION(old_claim_counts)) {
+        handover->announced = -1;
+    }
+}
+
 bool zk_handover_hear(zk_zab_t *zab, int64_t sid, zk_str_t bytes)
 {
     zk_handover_t *handover = &zab->handover;
@@ -436,8 +456,7 @@ bool zk_handover_hear(zk_zab_t *zab, int64_t sid, zk_str_t bytes)
 
     if (!zk_notification_decode(&notification, bytes))
         return handover->is_between;
-    if (notification.state == ZK_SERVER_LEADING && notification.vote.leader == sid && sid != zab->leader_sid)
-        handover->announced = sid;
+    record_announcement(zab, sid, &notification);
     if (handover->is_between && notification.state == ZK_SERVER_LOOKING && zk_voters_place(&zab->voters, sid) >= 0) {
         handover->voted_ms = zab->now_ms;
         if (sid == handover->awaited)
@@ -450,10 +469,10 @@ bool zk_handover_hear(zk_zab_t *zab, int64_t sid, zk_str_t bytes)
 static bool is_successor_there(const zk_zab_t *zab)
 {
     const zk_handover_t *handover = &zab->handover;
+    const bool has_begun = handover->awaited == handover->announced && is_present_epoch(zab, handover->announced_epoch);
 
     return handover->awaited != ZK_HANDOVER_ANY &&
-           (handover->awaited == zab->options.self || handover->awaited == handover->announced ||
-            ZK_MUTATION(successor_not_awaited));
+           (handover->awaited == zab->options.self || has_begun || ZK_MUTATION(successor_not_awaited));
 }
 
 bool zk_handover_waits(const zk_zab_t *zab)

@@ -206,6 +206,25 @@ static void successor_pauses(sim_t *sim, int variant)
         sim_fail(sim, "the others wait too long for a successor that is silent");
 }
 
+/* The successor is a leader that was replaced while its process stood still, and answered the votes afterwards. */
+static void successor_has_led(sim_t *sim, int variant)
+{
+    sim_server_t *named = begin(sim, variant), *leader;
+
+    sim_server_pause(sim, named, 12 * SIM_SECOND);
+    story_pass(sim, 12500);
+    leader = story_leader(sim, 3);
+    sim_hand_over(sim, leader, named->sid);
+    await_leaving(sim, leader);
+    sim_server_pause(sim, named, 300 * SIM_MS);
+    story_pass(sim, 250);
+    for (int i = 0; i < 2; i++)
+        if (zk_zab_leader(zk_replica_zab(sim->servers[i].replica)) == named->sid)
+            sim_fail(sim, "server %d connects to a successor that has not begun", i + 1);
+    if (expect_successor(sim, leader, 3, 50 + AT_ONCE_MS) != named)
+        sim_fail(sim, "server %" PRId64 " does not take over", named->sid);
+}
+
 /* The only other voter that stays restarts before HANDOVER, and cannot join a leader that nobody follows. */
 static void handover_is_missed(sim_t *sim, int variant)
 {
@@ -560,6 +579,8 @@ const story_t sim_stories_handovers[] = {
      successor_fails, 2},
     {"next pauses", "a successor that falls silent is replaced by an election", "silent_successor_awaited", all_know,
      successor_pauses, 2},
+    {"next has led", "a successor is awaited although it has said earlier that it leads", "old_claim_counts", all_know,
+     successor_has_led, 2},
     {"next alone", "a successor without a quorum gives way to an election", "successor_waits_for_quorum", all_know,
      handover_is_missed, 2},
     {"two lists", "no leader is appointed while server lists differ", "handover_ignores_lists", with_joiner,

@@ -110,6 +110,74 @@ ZK_TEST(a_late_answer_does_not_count_for_the_next_handover)
     CU_ASSERT_TRUE(view_of(3).state == ZK_HANDOVER_UNDER_WAY && view_of(3).number == 2);
 }
 
+/* Server 3 hands over to server 1, which does not receive HANDOVER.  Returns whether server 2 follows it already. */
+static bool second_follows_early(void)
+{
+    cluster_hand_over(3, 1);
+    cluster_stall(1, 3, true);
+    cluster_settle();
+    cluster_stall(3, 1, true);
+    cluster_stall(1, 3, false);
+    cluster_settle();
+    CU_ASSERT_TRUE(serves(1) && !serves(2));
+    return zk_zab_state(cluster_servers[2].zab) == ZK_SERVER_LOOKING || zk_zab_leader(cluster_servers[2].zab) == 1;
+}
+
+static void tell_second(int64_t sid, zk_server_state_t state, int64_t epoch)
+{
+    cluster_vote(sid, 2, state, sid, 0, epoch);
+    cluster_settle();
+}
+
+ZK_TEST(an_announcement_may_arrive_before_the_handover)
+{
+    start(3, 3, ALL);
+    tell_second(1, ZK_SERVER_LEADING, cluster_servers[2].current_epoch);
+    CU_ASSERT_TRUE(second_follows_early());
+}
+
+ZK_TEST(a_claim_to_lead_in_an_earlier_epoch_is_no_announcement)
+{
+    start(3, 3, ALL);
+    tell_second(1, ZK_SERVER_LEADING, cluster_servers[2].current_epoch - 1);
+    CU_ASSERT_FALSE(second_follows_early());
+}
+
+ZK_TEST(a_claim_to_lead_in_an_earlier_epoch_replaces_no_announcement)
+{
+    start(4, 3, ALL);
+    tell_second(1, ZK_SERVER_LEADING, cluster_servers[2].current_epoch);
+    tell_second(4, ZK_SERVER_LEADING, cluster_servers[2].current_epoch - 1);
+    CU_ASSERT_TRUE(second_follows_early());
+}
+
+ZK_TEST(a_claim_to_lead_ends_with_the_next_vote_of_its_sender)
+{
+    start(3, 3, ALL);
+    tell_second(1, ZK_SERVER_LEADING, cluster_servers[2].current_epoch);
+    tell_second(1, ZK_SERVER_LOOKING, cluster_servers[2].current_epoch);
+    CU_ASSERT_FALSE(second_follows_early());
+}
+
+ZK_TEST(a_claim_to_lead_ends_when_another_leader_begins_an_epoch)
+{
+    int64_t epoch;
+
+    start(3, 3, ALL);
+    epoch = cluster_servers[2].current_epoch;
+    cluster_hand_over(3, 1);
+    cluster_settle();
+    cluster_hold_disk(2, true);
+    cluster_hand_over(1, 3);
+    cluster_settle();
+    CU_ASSERT_EQUAL_FATAL(cluster_servers[2].current_epoch, epoch + 1);
+    tell_second(1, ZK_SERVER_LEADING, epoch + 1);
+    cluster_hold_disk(2, false);
+    cluster_settle();
+    CU_ASSERT_TRUE(cluster_leader() == 3 && serves(2));
+    CU_ASSERT_FALSE(second_follows_early());
+}
+
 ZK_TEST(refusals_name_their_reason)
 {
     start(5, 4, ALL & ~BIT(2));
