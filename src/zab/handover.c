@@ -429,8 +429,8 @@ static void answer(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 
 /* ---- between the two leaders ---- */
 
-/* A successor has followed in the present epoch.  A replaced leader answers votes with its own epoch until it notices. */
-static bool is_present_epoch(const zk_zab_t *zab, int64_t epoch)
+/* A successor announces the current epoch.  A replaced leader responds to votes with an earlier one until it steps down. */
+static bool is_current_epoch(const zk_zab_t *zab, int64_t epoch)
 {
     return epoch >= zab->current_epoch || ZK_MUTATION(old_claim_counts);
 }
@@ -441,7 +441,7 @@ static void record_announcement(zk_zab_t *zab, int64_t sid, const zk_notificatio
     zk_handover_t *handover = &zab->handover;
     const bool leads = notification->state == ZK_SERVER_LEADING && notification->vote.leader == sid;
 
-    if (leads && sid != zab->leader_sid && is_present_epoch(zab, notification->vote.peer_epoch)) {
+    if (leads && sid != zab->leader_sid && is_current_epoch(zab, notification->vote.peer_epoch)) {
         handover->announced = sid;
         handover->announced_epoch = notification->vote.peer_epoch;
     } else if (!leads && sid == handover->announced && !ZK_MUTATION(old_claim_counts)) {
@@ -469,7 +469,7 @@ bool zk_handover_hear(zk_zab_t *zab, int64_t sid, zk_str_t bytes)
 static bool is_successor_there(const zk_zab_t *zab)
 {
     const zk_handover_t *handover = &zab->handover;
-    const bool has_begun = handover->awaited == handover->announced && is_present_epoch(zab, handover->announced_epoch);
+    const bool has_begun = handover->awaited == handover->announced && is_current_epoch(zab, handover->announced_epoch);
 
     return handover->awaited != ZK_HANDOVER_ANY &&
            (handover->awaited == zab->options.self || has_begun || ZK_MUTATION(successor_not_awaited));
