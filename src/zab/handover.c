@@ -429,7 +429,7 @@ static void answer(zk_zab_t *zab, zk_zab_outputs_t *outputs)
 
 /* ---- between the two leaders ---- */
 
-/* A successor announces the current epoch.  A replaced leader responds to votes with an earlier one until it steps down. */
+/* A successor announces the current epoch.  A replaced leader reports an earlier one until it steps down. */
 static bool is_current_epoch(const zk_zab_t *zab, int64_t epoch)
 {
     return epoch >= zab->current_epoch || ZK_MUTATION(old_claim_counts);
