@@ -34,8 +34,21 @@ def health(member, **env):
     return result
 
 
+def problems_in(report):
+    return '\n'.join('%(level)s: %(title)s' % one for one in report['problems'])
+
+
 def problems(member):
-    return '\n'.join('%(level)s: %(title)s' % one for one in health(member)['problems'])
+    return problems_in(health(member))
+
+
+def report_of_rejections(member, *sids):
+    """A report in which the servers SIDS reject the certificate of MEMBER. On a busy machine, the first TLS handshakes of a
+    JVM take so long that its server counts as unreachable."""
+    def complete_report():
+        report = health(member)
+        return all('refuses our certificate' in (report['members'][sid - 1]['reason'] or '') for sid in sids) and report
+    return wait_for(complete_report, f'the servers {sids} to reject the certificate')
 
 
 def test_a_standalone_server_is_checked(ours, folder):
@@ -209,12 +222,12 @@ def test_a_member_that_rejects_our_certificate_is_unknown_and_not_down(ours, jav
         member.cfg.update(lines)
         member.java_classpath = releases.classpath(releases.REFERENCE)
     ensemble.start(leader=3)
-    report = health(one)
-    assert 'refuses our certificate' in report['members'][2]['reason']
-    assert 'unknown: the state of server 3' in problems(one)
+    report = report_of_rejections(one, 3)
+    assert 'unknown: the state of server 3' in problems_in(report)
     assert not re.search('is not serving|voters serve|network between', json.dumps(report))
     two.kill()
     assert re.search('server 2 .* is not serving', problems(one))
     two.start(java)
-    assert 'unknown: the state of server 2' in problems(one) and 'critical' not in problems(one)
+    found = problems_in(report_of_rejections(one, 2, 3))
+    assert 'unknown: the state of server 2' in found and 'critical' not in found
     assert 'server 2 cannot be asked' in ask(one, 'ok-to-stop', code=3).stdout
