@@ -71,9 +71,10 @@ class BareGuest:
             (directory / ('%02d.ko' % number)).write_bytes(lzma.decompress(Path(path).read_bytes()))
 
     def boot(self):
+        """The kernel patches its code while it boots. With two processors, QEMU may run an outdated translation of that code."""
         self.sockets = []
         self.qemu = emulate(self.home / 'initrd', ['file=%s' % (self.home / name) for name in self.names.values()],
-                            '-smp', 2, '-m', 1024)
+                            '-smp', 1, '-m', 1024)
 
     def console(self):
         return Path(self.qemu.log_path).read_text(errors='replace')

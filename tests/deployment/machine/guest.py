@@ -11,7 +11,9 @@ from machine import debian
 from machine.debian import GUEST, HOST
 
 SECONDS = 5 * PATIENCE  # emulation is about ten times slower than the host
-KERNEL_OPTIONS = 'console=ttyS0 net.ifnames=0 mitigations=off nowatchdog tsc=reliable init_on_alloc=0 cryptomgr.notests quiet'
+# With panic=-1, a kernel panic ends QEMU, so the test fails at once.
+KERNEL_OPTIONS = ('console=ttyS0 net.ifnames=0 mitigations=off nowatchdog tsc=reliable init_on_alloc=0 cryptomgr.notests quiet '
+                  'panic=-1')
 
 
 def create_network():
