@@ -1,5 +1,6 @@
 # Tests each change on Linux, Windows and macOS.  Untried: see docs/developing/releasing.md.
-# Debian runs the default and the extended tests.  Other distributions run the README's commands, as a user with sudo.
+# Debian runs the default and the extended tests, and the steps for threads, Windows and packages.
+# Other distributions run the README's commands, as a user with sudo.
 # Windows runs the unit tests and the self-test with MinGW-w64 and Visual Studio, and the README's commands with a new MSYS2.
 # macOS runs the unit tests and the simulator.
 name: test
@@ -15,7 +16,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        arguments: ["", extended]
+        arguments: ["", extended, together unit-thread thread windows packages]
     uses: ./.github/workflows/debian.yml
     with:
       arguments: ${{ matrix.arguments }}
