@@ -8,6 +8,7 @@ from console.browser import INSTRUMENTS, Browser
 from harness import certificates, cleanup
 from harness.processes import environment, need, run
 
+HEADLESS_SHELL = '/usr/lib/chromium/chromium-headless-shell'  # the script in the PATH would leave it running
 REJECTION = re.compile(r'/api/v1/\S* - Failed to load resource: the server responded with a status of (4..|503) ')
 NO_RESPONSE = re.compile(r'https?://([^/]+)/\S* - Failed to load resource: net::ERR_')
 
@@ -33,13 +34,17 @@ class Chromium(Browser):
         options, home = webdriver.ChromeOptions(), cleanup.folder()
         for argument in ('--headless=new', '--no-sandbox', '--disable-gpu', '--disable-dev-shm-usage', '--no-first-run',
                          '--disable-background-networking', '--disable-component-update', '--disable-sync',
-                         '--hide-scrollbars', '--lang=en', '--user-data-dir=' + home, '--window-size=1280,860'):
+                         '--hide-scrollbars', '--lang=en', '--window-size=1280,860'):
             options.add_argument(argument)
         options.set_capability('goog:loggingPrefs', {'browser': 'ALL'})
         if certificate:
             import_certificate(home, *certificate)
+            options.add_argument('--user-data-dir=' + home)
             options.add_experimental_option('prefs', {
                 'profile.content_settings.exceptions.auto_select_certificate': {'*,*': {'setting': {'filters': [{}]}}}})
+        else:  # the same engine without a user interface, which saves most of the CPU time
+            need(HEADLESS_SHELL)
+            options.binary_location = HEADLESS_SHELL
         service = Service(shutil.which('chromedriver'), env=environment(HOME=home) if certificate else None)
         super().__init__(webdriver.Chrome(service=service, options=options))
         self.look(1280, 860)
