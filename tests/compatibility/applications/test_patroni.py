@@ -15,6 +15,7 @@ from harness import options
 
 pytestmark = [*LONG_MARKS, pytest.mark.needs('unshare', 'setpriv')]
 POSTGRES = max(Path('/usr/lib/postgresql').glob('*/bin/postgres'), default=None)
+RETRY_SECONDS = 14  # kazoo may reconnect to the suspended server, and then waits there for the 10 s that are Patroni's default
 
 
 def start_member(patroni, n):
@@ -26,7 +27,7 @@ def start_member(patroni, n):
         'zookeeper': {'hosts': patroni.hosts.split(',')},
         'restapi': {'listen': api, 'connect_address': api},
         'watchdog': {'mode': 'off'},
-        'bootstrap': {'dcs': {'loop_wait': 2, 'synchronous_mode': True}},
+        'bootstrap': {'dcs': {'loop_wait': 2, 'retry_timeout': RETRY_SECONDS, 'synchronous_mode': True}},
         'postgresql': {
             'listen': database,
             'connect_address': database,
