@@ -122,11 +122,17 @@ def test_no_acknowledged_write_is_lost(static_server, file_system):
         at_random(start)
         wait_for(lambda: ensemble.is_reconfiguring, 'the next reconfig', SECONDS)
 
+    def read_all():
+        """An election, or a reconfig that the cut has left unfinished, may close a connection."""
+        clients = {port: guest.connect(port) for port in trees}
+        return ({port: trees[port].lost(client) for port, client in clients.items()},
+                {clients[port].get('/zookeeper/config') for port in MEMBERS})
+
     for await_moment in 2 * [at_random, during_a_snapshot_of(STANDALONE), during_a_snapshot_of(MEMBERS[1]), during_a_reconfig]:
         cut_under_load(guest, trees, await_moment)
-        clients = {port: guest.connect(port) for port in trees}
-        assert {port: trees[port].lost(client) for port, client in clients.items()} == dict.fromkeys(trees, [])
-        server_list, = {clients[port].get('/zookeeper/config') for port in MEMBERS}
+        lost, server_lists = wait_for(read_all, 'the trees of all servers', SECONDS, ignore=ConnectionError)
+        assert lost == dict.fromkeys(trees, [])
+        server_list, = server_lists
         assert version_of(server_list) >= ensemble.version
         found = guest.snapshots_at_boot()
         assert found
