@@ -251,7 +251,7 @@ def reference(java):
     return java
 
 
-@pytest.fixture(scope='module', params=['ours', pytest.param('java', marks=(pytest.mark.java, pytest.mark.on_zookeeper))])
+@pytest.fixture(scope='module', params=['ours', pytest.param('java', marks=pytest.mark.java)])
 def kind(request, ours):
     """Each kind in turn: a test that Java passes too expects what ZooKeeper does."""
     return JAVA if request.param == 'java' else ours

@@ -15,7 +15,7 @@ from harness import options
 
 pytestmark = [*LONG_MARKS, pytest.mark.needs('unshare', 'setpriv')]
 POSTGRES = max(Path('/usr/lib/postgresql').glob('*/bin/postgres'), default=None)
-RETRY_SECONDS = 14  # kazoo may reconnect to the suspended server, and then waits there for the 10 s that are Patroni's default
+RETRY_SECONDS = 14  # kazoo may reconnect to the suspended server, and waits there for 10 s, a third of ttl
 
 
 def start_member(patroni, n):

@@ -71,7 +71,7 @@ class BareGuest:
             (directory / ('%02d.ko' % number)).write_bytes(lzma.decompress(Path(path).read_bytes()))
 
     def boot(self):
-        """The kernel patches its code while it boots. With two processors, QEMU may run an outdated translation of that code."""
+        """Boots with one processor. A second one may run QEMU's outdated translation of code that the kernel has just patched."""
         self.sockets = []
         self.qemu = emulate(self.home / 'initrd', ['file=%s' % (self.home / name) for name in self.names.values()],
                             '-smp', 1, '-m', 1024)

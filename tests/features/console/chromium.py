@@ -8,7 +8,8 @@ from console.browser import INSTRUMENTS, Browser
 from harness import certificates, cleanup
 from harness.processes import environment, need, run
 
-HEADLESS_SHELL = '/usr/lib/chromium/chromium-headless-shell'  # the script in the PATH would leave it running
+# Not Debian's wrapper in /usr/bin: the driver would kill only that script, and the browser would keep running.
+HEADLESS_SHELL = '/usr/lib/chromium/chromium-headless-shell'
 REJECTION = re.compile(r'/api/v1/\S* - Failed to load resource: the server responded with a status of (4..|503) ')
 NO_RESPONSE = re.compile(r'https?://([^/]+)/\S* - Failed to load resource: net::ERR_')
 

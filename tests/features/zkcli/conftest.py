@@ -3,7 +3,13 @@
 import pytest
 
 from zkcli.shell import Subtree
-from harness.server import Server
+from harness.server import JAVA, Server
+
+
+@pytest.fixture(scope='module', params=['ours', pytest.param('java', marks=(pytest.mark.java, pytest.mark.on_zookeeper))])
+def kind(request, ours):
+    """Each kind in turn, as in the other directories. Here Java only repeats a test, so the extended run can leave it out."""
+    return JAVA if request.param == 'java' else ours
 
 
 @pytest.fixture(scope='module')
