@@ -11,15 +11,18 @@ from harness.processes import environment
 pytestmark = [pytest.mark.builds('windows'), pytest.mark.waits]  # for slow refusals
 
 MODULES = sorted({*os.listdir(options.TESTS + '/unit'), 'checksum_zlib', 'gzip_zlib'} - {'lib', 'unix'})
+# The limit of unix/test.sh for a native unit test.  Under wine, a file operation is ten times slower on a busy machine.
+MODULE_SECONDS = 1800
 
 
 @pytest.mark.parametrize('module', MODULES)
 @pytest.mark.no_retry('runs unit tests')
+@pytest.mark.timeout(MODULE_SECONDS + wine.SLOW)  # the first test also creates the prefix
 def test_the_unit_tests_pass(build, own_network, folder, module):
     program = build.program('test_' + module)
     if module == 'http' and not os.path.exists(program):
         pytest.skip('built without ' + module)
-    wine.run(program, cwd=folder, merged=True, seconds=wine.SLOW)
+    wine.run(program, cwd=folder, merged=True, seconds=MODULE_SECONDS)
 
 
 @pytest.mark.no_retry('runs unit tests')

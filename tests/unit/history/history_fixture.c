@@ -37,7 +37,7 @@ static void append(zk_txnlog_t *log, int64_t zxid)
     zk_buffer_free(&buffer);
 }
 
-const char *fixture_log(const char *name, int64_t from, int64_t to)
+const char *fixture_logs(const char *name, int64_t from, int64_t to, int64_t records_per_log)
 {
     zk_store_options_t options = {.data_dir = zk_test_path(name),
                                   .autocreate_dirs = true,
@@ -53,12 +53,22 @@ const char *fixture_log(const char *name, int64_t from, int64_t to)
     apr_pool_create(&pool, zk_test_pool());
     CU_ASSERT_EQUAL_FATAL(zk_store_open(&store, &options, pool, NULL), APR_SUCCESS);
     CU_ASSERT_EQUAL_FATAL(zk_txnlog_open(&log, store, pool), APR_SUCCESS);
-    for (zxid = from; zxid <= to; zxid++)
+    for (zxid = from; zxid <= to; zxid++) {
+        bool is_log_full = zxid > from && (zxid - from) % records_per_log == 0;
+
+        if (is_log_full)
+            zk_txnlog_roll(log);
         append(log, zxid);
+    }
     CU_ASSERT_EQUAL(zk_txnlog_sync(log, &took_ns, NULL), APR_SUCCESS);
     zk_txnlog_close(log);
     apr_pool_destroy(pool);
     return apr_pstrcat(zk_test_pool(), options.data_dir, "/version-2", NULL);
+}
+
+const char *fixture_log(const char *name, int64_t from, int64_t to)
+{
+    return fixture_logs(name, from, to, INT64_MAX);
 }
 
 void fixture_pack(const char *folder, const char *file)

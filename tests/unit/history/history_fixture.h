@@ -16,6 +16,10 @@
  * the folder.  Record n sets the data of /n to "n"; the first one of all creates it. */
 const char *fixture_log(const char *name, int64_t from, int64_t to);
 
+/* Like fixture_log, with a new log after every RECORDS_PER_LOG records.  Each call examines all files
+ * of the folder, so a loop over fixture_log takes quadratic time. */
+const char *fixture_logs(const char *name, int64_t from, int64_t to, int64_t records_per_log);
+
 /* Replace FILE of FOLDER by the same packed with gzip, named FILE.gz. */
 void fixture_pack(const char *folder, const char *file);
 

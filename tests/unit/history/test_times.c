@@ -4,11 +4,9 @@
 ZK_TEST(a_time_is_found_in_any_file)
 {
     zk_history_t *history;
-    const char *dir = NULL;
+    const char *dir = fixture_logs("a", 1, 105, 7);
     int64_t zxid;
 
-    for (zxid = 1; zxid < 100; zxid += 7)
-        dir = fixture_log("a", zxid, zxid + 6);
     fixture_pack(dir, "log.8");
     history = fixture_history(dir, NULL);
     for (zxid = 1; zxid <= 105; zxid++) {
@@ -86,11 +84,7 @@ enum { MANY_LOGS = 200 };
 /* Log number N has the records 2N + 1 and 2N + 2. */
 static const char *write_many_logs(void)
 {
-    const char *dir = NULL;
-
-    for (int64_t i = 0; i < MANY_LOGS; i++)
-        dir = fixture_log("a", 2 * i + 1, 2 * i + 2);
-    return dir;
+    return fixture_logs("a", 1, 2 * MANY_LOGS, 2);
 }
 
 ZK_TEST(each_time_is_found_among_many_logs)
@@ -98,6 +92,7 @@ ZK_TEST(each_time_is_found_among_many_logs)
     const zk_history_t *history = fixture_history(write_many_logs(), NULL);
     zk_note_t doubt;
 
+    CU_ASSERT_EQUAL(history->logs_count, MANY_LOGS);
     for (int64_t zxid = 0; zxid <= 2 * MANY_LOGS; zxid += zxid < 30 || zxid > 2 * MANY_LOGS - 30 ? 1 : 17) {
         CU_ASSERT_EQUAL(zk_history_find_time(history, FIXTURE_TIME(zxid), zk_test_pool(), &doubt),
                         zxid > 0 ? zxid : -1);
