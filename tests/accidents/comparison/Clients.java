@@ -14,6 +14,8 @@ import org.apache.zookeeper.client.ConnectStringParser;
 import org.apache.zookeeper.client.HostProvider;
 
 public class Clients {
+    private static final long RECOVERY_MS = 120_000;
+
     /** Like the default provider, but without shuffling, so that a client starts at a known server. */
     static final class InOrder implements HostProvider {
         private final List<InetSocketAddress> servers;
@@ -74,8 +76,13 @@ public class Clients {
         }
 
         synchronized String takeStatistics() throws InterruptedException {
+            long deadline = System.currentTimeMillis() + RECOVERY_MS;
             for (long before = completed; completed == before;) {
-                wait();
+                long left = deadline - System.currentTimeMillis();
+                if (left <= 0) {
+                    throw new IllegalStateException("a client did not recover within " + RECOVERY_MS + " ms");
+                }
+                wait(left);
             }
             String line = longestNs / 1e9 + " " + disconnects + " " + expirations;
             longestNs = disconnects = expirations = 0;

@@ -86,10 +86,11 @@ def slow_disk(ensemble):
 
 def dns_outage(ensemble):
     """no hostname resolves, and the leader is killed"""
-    leader = ensemble.leader()
+    leader, hosts = ensemble.leader(), ensemble.hosts_file.read_text()
     ensemble.hosts_file.write_text('')
     leader.kill()
     let_pass(SECONDS)
+    ensemble.hosts_file.write_text(hosts)
     return leader
 
 
