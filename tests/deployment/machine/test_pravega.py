@@ -1,4 +1,4 @@
-"""Runs Pravega's zookeeper-operator against a real kubelet, with Paddock's image in `spec.image` and no other change."""
+"""Runs Pravega's zookeeper-operator against a real kubelet, with Paddock's image in `spec.image`."""
 
 import pytest
 
@@ -20,6 +20,10 @@ CLUSTER = CLUSTERS + '/' + pravega.NAME
 # The operator takes its namespace from the files of its service account, and its lock belongs to its pod.
 AS_POD = '''account=/var/run/secrets/kubernetes.io/serviceaccount
     mount -t tmpfs none /var/run && mkdir -p $account && echo operator >$account/namespace && exec "$0"'''
+# Under emulation, each probe takes seconds of CPU time.  With the default period and timeout of 10 s, the probes of five
+# pods saturate the guest and time out.  The test with three pods keeps the defaults.
+SLOW_PROBE = {'initialDelaySeconds': 10, 'timeoutSeconds': 60, 'failureThreshold': 3, 'successThreshold': 1}
+SLOW_PROBES = {'readinessProbe': {**SLOW_PROBE, 'periodSeconds': 30}, 'livenessProbe': {**SLOW_PROBE, 'periodSeconds': 120}}
 
 
 def build_operator(source):
@@ -91,10 +95,10 @@ def settle(node, size, tag='1'):
         assert pravega.voters_in(text) == list(range(1, size + 1))
 
 
-def create(node):
-    """Creates three servers; returns a Load on their Service."""
+def create(node, **spec):
+    """Creates three servers, with the further fields SPEC; returns a Load on their Service."""
     node.ask('POST', CLUSTERS, {'apiVersion': 'zookeeper.pravega.io/v1beta1', 'kind': 'ZookeeperCluster',
-                                'metadata': {'name': pravega.NAME}, 'spec': {'replicas': 3, 'image': image_with('1')}})
+                                'metadata': {'name': pravega.NAME}, 'spec': {'replicas': 3, 'image': image_with('1'), **spec}})
     settle(node, 3)
     node.until(lambda: node.ask('GET', CLUSTER)['status']['metaRootCreated'], "the operator's znode")
     service = node.ask('GET', CORE + '/services/zk-client')['spec']['clusterIP']
@@ -133,7 +137,7 @@ def test_it_takes_over_the_volumes_of_zookeeper(node, zookeeper_volumes):
 
 
 def test_it_creates_scales_restarts_and_deletes_a_cluster(node):
-    load = create(node)
+    load = create(node, probes=SLOW_PROBES)
     files = node.ask('GET', CORE + '/configmaps/zk-configmap')['data']
     assert files['zoo.cfg'] == pravega.text_of(pravega.SETTINGS)
     assert files['env.sh'].endswith(pravega.text_of({**pravega.VARIABLES, 'CLUSTER_SIZE': 3}))
