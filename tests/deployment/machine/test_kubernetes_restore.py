@@ -17,7 +17,7 @@ def back_up(operator):
     operator.node.ask('POST', CORE + '/persistentvolumeclaims', {'metadata': {'name': 'zk-backups'}, 'spec': {
         'accessModes': ['ReadWriteOnce'], 'resources': {'requests': {'storage': '1Gi'}}}})
     _, enable, first_backup = MANUAL['Scheduled backups']
-    operator.type(re.sub('backup.remote=.*', 'backup.existingClaim=zk-backups,replicas=3 --force-conflicts', enable))
+    operator.type(re.sub('backup.remote=.*', 'backup.existingClaim=zk-backups', enable))
     operator.type(first_backup)
     operator.type('kubectl wait --for=condition=Complete job/first-backup --timeout=%ds' % SECONDS)
     operator.type('kubectl delete job first-backup')
