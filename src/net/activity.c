@@ -31,14 +31,20 @@ static bool has_output_activity(const zk_net_t *net, zk_conn_t *conn)
 {
     bool was_waiting = conn->was_waiting;
     uint32_t before = conn->unsent_bytes;
+    bool has_thread_written;
 
     conn->was_waiting = (conn->paused || conn->stalled || conn->state == ZK_CONN_CLOSING) && conn->blocked;
     if (!conn->was_waiting)
         return false;
     conn->unsent_bytes = (uint32_t)plat_socket_unsent_bytes(conn->stream.socket);
-    if (conn->state == ZK_CONN_OPEN && zk_conn_is_relayed(conn) && zk_relay_has_moved(&conn->stream))
+    has_thread_written = conn->state == ZK_CONN_OPEN && zk_conn_is_relayed(conn) && zk_relay_has_moved(&conn->stream);
+    /* The first check sees the writes that filled the socket.  If they counted as progress, relief.c would close
+     * clients that are in the middle of a request before those that have stopped reading. */
+    if (!was_waiting)
+        return false;
+    if (has_thread_written)
         conn->moved_ms = net->now_ms;
-    return was_waiting && (conn->unsent_bytes != before || conn->moved_ms > net->activity_checked_ms);
+    return conn->unsent_bytes != before || conn->moved_ms > net->activity_checked_ms;
 }
 
 static bool is_active(const zk_net_t *net, zk_conn_t *conn)

@@ -85,6 +85,59 @@ ZK_TEST(clients_that_do_not_finish_a_frame_share_one_memory_limit)
     zk_free(half);
 }
 
+/* Run passes until the size of all buffers has stayed the same for a while. */
+static void pump_until_buffers_settle(void)
+{
+    enum { QUIET_PASSES = 300 };
+    int quiet = 0;
+
+    for (int i = 0; i < ZK_TEST_WAIT_MS && quiet < QUIET_PASSES; i++) {
+        size_t before = zk_net_buffers_bytes(fixture.net);
+
+        pump(1);
+        quiet = zk_net_buffers_bytes(fixture.net) == before ? quiet + 1 : 0;
+    }
+    CU_ASSERT_EQUAL_FATAL(quiet, QUIET_PASSES);
+}
+
+static void ignore_activity([[maybe_unused]] void *baton, [[maybe_unused]] uint64_t client)
+{
+}
+
+/* Only with threads does the check ask what was written, so unit.net_threads is the run that matters. */
+ZK_TEST(a_client_that_does_not_read_is_closed_before_a_writer_also_after_an_activity_check)
+{
+    enum { FRAME_BYTES = 500'000, LAST_BYTES = 2 };
+    static char frame[FRAME_BYTES];
+    apr_socket_t *writer;
+    uint64_t reader;
+
+    zk_net_set_buffers_max(fixture.net, 0);
+    fixture.echo_bytes = 16 * MB;
+    client_write_frame(client_connect(), "ask");
+    CU_ASSERT_TRUE_FATAL(pump_until_frames(1));
+    reader = fixture.last_opened;
+    fixture.echo_bytes = 0;
+    pump_until_buffers_settle();
+    zk_test_clock_advance(300);
+
+    writer = client_connect();
+    zk_put_u32(frame, FRAME_BYTES - 4);
+    client_write(writer, frame, FRAME_BYTES - LAST_BYTES);
+    pump_until_buffers_settle();
+    zk_test_clock_advance(100);
+    pump(1);
+    zk_net_check_activity(fixture.net, ignore_activity);
+
+    zk_net_set_buffers_max(fixture.net, 2 * MB);
+    client_write(writer, "a", 1);
+    CU_ASSERT_TRUE_FATAL(pump_until(&fixture.gone, 1));
+    CU_ASSERT_EQUAL_FATAL(zk_net_dropped(fixture.net), 1);
+    CU_ASSERT_EQUAL_FATAL(fixture.last_gone, reader);
+    client_write(writer, "b", 1);
+    CU_ASSERT_TRUE(pump_until_frames(2));
+}
+
 ZK_TEST(a_client_that_does_not_read_its_events_is_closed)
 {
     char *event = zk_calloc(1, 64 * 1024);
