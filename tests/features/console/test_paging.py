@@ -15,19 +15,13 @@ from harness.processes import run
 
 pytestmark = pytest.mark.browsers('chromium')
 
-# Returns the rows of all pages, the newest first: the tag, the path and the zxid of each.
-ALL_PAGES = """const done = arguments[0], rows = [];
-const pause = () => new Promise((resolve) => setTimeout(resolve, 10));
-(async () => {
-    for (;;) {
-        while (document.querySelector(".past > li") === null) await pause();
-        for (const row of document.querySelectorAll(".past > li"))
-            rows.push([row.querySelector(".tag").textContent, row.querySelector(".name").textContent, row.textContent.match(/zxid (\\w+)/)[1]]);
-        const older = [...document.querySelectorAll("main button")].find((button) => button.textContent === "Show older");
-        if (older === undefined) return done(rows);
-        older.click();
-    }
-})();"""
+# Returns the rows of the page and whether older ones exist, and requests those. Returns null while the page is loading.
+TURN_PAGE = """const rows = Array.from(document.querySelectorAll(".past > li"), (row) =>
+    [row.querySelector(".tag").textContent, row.querySelector(".name").textContent, row.textContent.match(/zxid (\\w+)/)[1]]);
+if (rows.length === 0) return null;
+const older = [...document.querySelectorAll("main button")].find((button) => button.textContent === "Show older");
+older?.click();
+return [rows, older !== undefined];"""
 CHANGES = 'return Array.from(document.querySelectorAll(".changes li"), (row) => row.querySelector("a")?.textContent ?? "gap")'
 WORDS = {'create': 'created', 'setData': 'changed', 'delete': 'deleted'}
 
@@ -55,6 +49,17 @@ def history_of(build, server):
     return [(WORDS[change['op']], change['path'], change['zxid']) for change in map(json.loads, lines)]
 
 
+def rows_of_all_pages(browser):
+    """The tag, the path and the zxid of each row, the newest first.
+
+    Each page has its own call and deadline, because Selenium abandons a call after two minutes."""
+    rows, has_older = [], True
+    while has_older:
+        page, has_older = browser.until(lambda: browser.driver.execute_script(TURN_PAGE), 'the next changes')
+        rows += page
+    return rows
+
+
 @pytest.mark.parametrize('seed', range(options.size(1, 5)))
 def test_the_pages_of_history_have_each_change_once(browser, build, alone, seed):
     choices, client = random.Random(seed), Client(alone)
@@ -64,9 +69,8 @@ def test_the_pages_of_history_have_each_change_once(browser, build, alone, seed)
     expected = history_of(build, alone)
     assert len(expected) == 1 + sum(sizes)
     open_as_super(browser, alone, 'history/p')
-    browser.driver.set_script_timeout(600)
     place = 0
-    for tag, path, zxid in reversed(browser.driver.execute_async_script(ALL_PAGES)):
+    for tag, path, zxid in reversed(rows_of_all_pages(browser)):
         count = int(re.match(r'\d*', tag)[0] or 1)  # a row can have several deletes
         assert {(change[0], change[1].startswith(path)) for change in expected[place:place + count]} == {(tag.split()[-1], True)}
         assert expected[place][2] == zxid and (count > 1 or expected[place][1] == path)
